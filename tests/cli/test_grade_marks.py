@@ -32,7 +32,7 @@ class Marks(TermTest):
                            ";Average;;4,33;1,56;3,73;\n", status=3)
         self.assertIn("Held back: Pupil B (report).", said)
         self.assertIn('ignored the columns "Name", "Section", "Total"', said)
-        self.assertEqual(self.term("one"), {"a": "16.46", "b": "9"})
+        self.assertEqual(self.term("one"), {"a": "16.46", "b": "held"})
 
     def test_the_students_copy_leaves_marks_out_until_the_course_is_back(self):
         self.adjust("Email,Report\na@example.org,4\nb@example.org,2\n")

@@ -272,7 +272,7 @@ class Formats(GradingTest):
         self.assertEqual(self.scores(), {"cstudent_12": 100, "student-a": 100, "student-b": 0})
         self.assertNotIn("Not graded", self.output("index.html"))
         self.assertIn(("seed", "7"), self.query("grades", "SELECT * FROM begun"))
-        self.query("grades", "PRAGMA user_version = 7")
+        self.query("grades", "PRAGMA user_version = 8")
         self.assertIn("upgrade dlab", self.grade("class", status=3))
 
     def test_rubric_versions_and_former_test_names(self):

@@ -98,18 +98,16 @@ class Merging(TermTest):
     def test_adjustments_in_two_copies(self):
         self.put({**course(), "class": {"sa": GOOD, "sb": GOOD, "sc": BROKEN},
                   "a.csv": "student,points,reason\nsa,-5,banned library\nsb,-1,style\nsc,-1,style\n",
-                  "b.csv": "student,points,reason\nsa,2,bonus task\nsc,-2,no report\n"})
+                  "b.csv": "student,points,reason\nsa,2,banned library\nsb,-2,no report\nsc,-2,style\n"})
         self.dlab("class", *ONE)
         for copy in "a", "b":
             shutil.copytree(self.folder / "grades", self.folder / copy)
         for copy in "a", "b":
             self.dlab("--adjust", f"{copy}.csv", "--out", copy)
-        said = self.dlab("--merge", "b", "a", *ONE, "--push", "http://127.0.0.1:1/api/v1/courses/1/assignments/2",
-                         status=3)
+        said = self.dlab("--merge", "b", "a", *ONE, status=3)
         self.assertRegex(said, r"conflict in one for sa: the score is 12.* would be 5: adjustment -5 \(banned library")
-        self.assertRegex(said, "(?s)conflict in one for sc.*disagree about 2 scores, so nothing was sent")
-        self.assertEqual(self.term("one"), {"sa": "12", "sb": "9", "sc": "0"})
-        self.assertIn("No score changed", self.dlab("--merge", "a", "b", *ONE))
+        self.assertEqual(self.term("one"), {"sa": "held", "sb": "7", "sc": "held"})
+        self.assertIn("No score changed", self.dlab("--merge", "a", "b", *ONE, status=3))
         self.dlab("--undo", "4")
         self.assertIn("a still counted a run that run 6 has undone", self.dlab("--merge", "a", *ONE))
         self.assertEqual(self.term("one"), {"sa": "10", "sb": "10", "sc": "0"})

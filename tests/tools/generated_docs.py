@@ -15,7 +15,7 @@ from harness import ROOT, dlab
 FRONT_PAGES = ROOT / "README.md", ROOT / "stages/README.md"
 GRADEBOOK = ROOT / "stages/manual/gradebook.md"
 FAILING_TEST = "test broadcast -t loss --seed 3 -- python3 tests/wrong/broadcast/fire_and_forget.py"
-HOLD_CODE = re.compile(r'(?:\.code = |struct hold(?:\)| \w+ = )\{ |"code", )"([a-z-]+)"')
+HOLD_CODE = re.compile(r'(?:\.code = |struct hold(?:\)| \w+ = )\{ |"code", |#define \w+ )"([a-z-]+)"')
 
 
 def verdict():
@@ -29,21 +29,24 @@ def verdict():
 
 
 def csv_columns():
-    """From a real grading, in which one student has submitted nothing."""
+    """From a real grading, in which one student has submitted nothing, and the other's score is held back."""
     files = {"ds/course.txt": "course: 1\nassignment: echo\nparts: one\n",
              "class/a/echo.py": (ROOT / "solutions/echo/python/echo.py").read_text(),
-             "roster.csv": "Name,Username,ID number\nStudent A,a,1\nStudent B,b,2\n"}
+             "roster.csv": "Name,Username,ID number\nStudent A,a,1\nStudent B,b,2\n",
+             "old.csv": "student,points,reason\na,-1,style\n", "new.csv": "student,points,reason\na,-1,bad style\n"}
     with tempfile.TemporaryDirectory() as folder:
         for name, text in files.items():
             Path(folder, name).parent.mkdir(parents=True, exist_ok=True)
             Path(folder, name).write_text(text)
         dlab("grade class --course ds --labs echo --roster roster.csv --box none --seeds 1", cwd=folder)
+        dlab("grade --adjust old.csv", cwd=folder)
+        dlab("grade --adjust new.csv", cwd=folder, status=3)
         return {path.name: path.read_text("utf-8-sig").splitlines()[0].replace("echo", "ASSIGNMENT").split(",")
                 for path in Path(folder, "grades").glob("*.csv") if path.stem not in ("canvas", "moodle")}
 
 
 def hold_codes():
-    sources = (ROOT / "core/grade/publish/export_check").glob("*.c")
+    sources = (ROOT / "core/grade/publish/export_check").glob("*.[ch]")
     return sorted({code for path in sources for code in HOLD_CODE.findall(path.read_text())})
 
 

@@ -18,9 +18,9 @@
 #include "cmd_grade_ledger.h"
 #include "cmd_grade_output.h"
 #include "course_grading.h"
+#include "disputes.h"
 #include "docker_image.h"
 #include "download.h"
-#include "export_check.h"
 #include "files.h"
 #include "folder_lock.h"
 #include "forms.h"
@@ -34,6 +34,7 @@
 #include "missing_tests.h"
 #include "missing_work.h"
 #include "moodle_feedback.h"
+#include "open_holds.h"
 #include "parts.h"
 #include "push.h"
 #include "roster.h"
@@ -367,7 +368,9 @@ static int restore_pages(struct grade_session *s, struct err *e)
 		return -1;
 	int rc = semester_compute(&t, e);
 	if (rc == 0) {
-		rc = class_results_read(&r, &t, false, e) == 0 ? student_pages_write(&r, e) : -1;
+		struct export_check check = { .out = "", .codes = (const char *[]){ NULL }, .title = s->o.assignment };
+		bool failed = class_results_read(&r, &t, false, e) != 0 || open_holds_find(&check, &r, e) != 0;
+		rc = failed ? -1 : student_pages_write(&r, e);
 		class_results_done(&r);
 	}
 	semester_done(&t);
@@ -599,15 +602,6 @@ static int finish_removal(const struct grade_session *s, struct err *e)
 	return rc;
 }
 
-/* Such a merge is stored, but a script must not go on as if the grades were final. */
-static int check_conflicts(const struct grade_session *s, struct err *e)
-{
-	size_t n = json_object_size(s->conflicts);
-	return !n ? 0 : err_set(e, "the folders disagree about %zu score%s%s. Check each conflict above, and "
-		"correct it with --adjust, --times or --undo", n, n == 1 ? "" : "s",
-		s->o.push ? ", so nothing was sent" : "");
-}
-
 /* With submissions or --remove, --yes answers another question, and must not confirm what nobody has seen. */
 static int check_export(const struct grade_session *s, struct class_results *r, struct export_check *check,
 	struct push_plan *plan, struct err *e)
@@ -615,22 +609,22 @@ static int check_export(const struct grade_session *s, struct class_results *r, 
 	const struct grade_options *o = &s->o;
 	char *out = command_quote(o->out);
 	*check = (struct export_check){ .out = arena_printf(&r->arena, "%s", out), .is_shard = o->parts,
-		.codes = o->confirm, .title = o->assignment, .conflicts = s->conflicts };
+		.codes = o->confirm, .title = o->assignment, .is_merge = o->merge };
 	free(out);
 	if (o->yes && !o->merge && !grade_amends(&o->amendment))
 		check->confirm = o->recompute ? CONFIRM_ALL : CONFIRM_DOWNLOAD;
 	class_results_check(r, s->class.warnings);
 	const char *address = o->push ? o->push : o->times;
 	bool reads_canvas = o->push || canvas_times_is_url(o->times);
-	if (!reads_canvas || !*o->token || r->term->untested || json_object_size(s->conflicts))
-		return export_check_run(check, r, e);
+	if (!reads_canvas || !*o->token || r->term->untested)
+		return open_holds_find(check, r, e);
 	if (push_plan_read(plan, address, o->token, r, e) != 0)
 		return -1;
 	char *url = command_quote(address);
 	check->push = *plan->error.text && !canvas_times_is_url(o->times) ? NULL : plan; /* the push reports the error */
 	check->push_url = o->push ? arena_printf(&r->arena, "%s", url) : NULL;
 	free(url);
-	return export_check_run(check, r, e);
+	return open_holds_find(check, r, e);
 }
 
 static int publish(struct grade_session *s, struct semester *t, struct err *e)
@@ -665,8 +659,6 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 			check.push ? "" : ", and the scores in Canvas were not compared");
 	show_run_number(s, &check);
 	size_t unresolved = rc == 0 ? grade_show_findings(&check) : 0;
-	if (rc == 0)
-		rc = check_conflicts(s, e);
 	if (rc == 0 && s->o.push && !s->o.dry_run)
 		rc = push(&s->o, &plan, e);
 	if (rc == 0 && missing)
@@ -792,11 +784,13 @@ static int finish_merge(struct grade_session *s, struct err *e)
 {
 	const struct semester like = new_semester(s);
 	json_t *merged = json_array(), *inputs = json_pack("{s:o}", "merged", merged);
-	s->conflicts = json_object();
-	if (ledger_merge_finish(&like, s->folders, merged, s->conflicts, e) == 0 && grade_rebuild_cache(&like, e) == 0)
-		return begin_run(s, s->labs, inputs, e) == 0 ? store_inputs(s, s->labs, e) : -1;
+	json_t *conflicts = json_object();
+	bool failed = ledger_merge_finish(&like, s->folders, merged, conflicts, e) != 0 ||
+		grade_rebuild_cache(&like, e) != 0 || begin_run(s, s->labs, json_incref(inputs), e) != 0 ||
+		disputes_store(&s->ledger, conflicts, e) != 0;
+	json_decref(conflicts);
 	json_decref(inputs);
-	return -1;
+	return failed ? -1 : store_inputs(s, s->labs, e);
 }
 
 static int merge(struct grade_session *s, struct err *e)

@@ -26,7 +26,6 @@ struct grade_session {
 	bool read_files;                      /* the run has inputs that an undo would take back */
 	size_t hidden_repairs;                /* that the progress lines did not show */
 	json_t *canvas_facts;                 /* owned; cmd_grade_canvas.h */
-	json_t *conflicts;                    /* owned; of a merge */
 };
 
 /* Sets `rubric`, from --rubric, the course or ./grade.json. */

@@ -101,8 +101,7 @@ static void add_finding(struct arena *a, struct export_check *check, struct expo
 		return;
 	if (advice)
 		file_list_add(a, &f.repairs, advice);
-	check->finding = arena_room(a, check->finding, check->n, &check->cap, sizeof *check->finding);
-	check->finding[check->n++] = f;
+	export_check_add_finding(check, a, f);
 }
 
 static void report_absentees(struct arena *a, struct export_check *check, const char *lab, struct absentees found)

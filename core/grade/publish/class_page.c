@@ -185,7 +185,7 @@ static void add_attention(struct buf *b, struct view *v)
 			add_to_group(ungraded, problem_summary(&v->arena, problem), row->result.who);
 		for (size_t i = 0; i < reasons.n; i++)
 			add_to_group(others, reasons.path[i], row->result.who);
-		row->needs_attention = problem || reasons.n || (row->result.held && v->lab->named);
+		row->needs_attention = problem || reasons.n || student_held_work(v->class, &row->result, v->lab->name);
 	}
 	buf_str(b, "<h3>Needs attention</h3>\n<table class=\"attention\">\n");
 	add_reasons(b, v, ungraded, "<strong class=\"failed\">Not graded:</strong> ");
@@ -285,21 +285,23 @@ static void add_name_cell(struct buf *b, const struct student_result *s, struct 
 	buf_str(b, "</td>");
 }
 
-static void add_points_cell(struct buf *b, bool has_points, double points)
+static void add_points_cell(struct buf *b, bool has_points, bool is_held, double points)
 {
-	grade_html(b, has_points ? "<td class=\"n\">%p</td>" : "<td class=\"n\">&ndash;</td>", points);
+	const char *format = is_held ? "<td class=\"n unknown\">%p (held)</td>" : "<td class=\"n\">%p</td>";
+	grade_html(b, has_points ? format : "<td class=\"n\">&ndash;</td>", points);
 }
 
 static void add_score_row(struct buf *b, struct view *v, const struct lab_row *row, const char *folder)
 {
 	const struct student_result *s = &row->result;
 	const struct file_list repairs = student_notes(v->class, s, NOTE_REPAIR, &v->arena);
+	const struct student_lab *held = student_held_work(v->class, s, v->lab->name);
 	buf_str(b, row->needs_attention ? "<tr data-attention>" : "<tr>");
 	add_name_cell(b, s, &v->arena);
-	add_points_cell(b, has_score(row), row->work->points);
+	add_points_cell(b, has_score(row), held, row->work->points);
 	buf_printf(b, "<td class=\"when\">%s", has_score(row) ? "" : "<div class=\"failed\">not graded</div>");
-	if (s->held && v->lab->named)
-		grade_html(b, "<div class=\"unknown\">held back: %s</div>", s->held);
+	if (held)
+		grade_html(b, "<div class=\"unknown\">held back: %s</div>", held->hold_reason);
 	if (*s->unsafe)
 		grade_html(b, "<div class=\"failed\">safety violation in %s</div>", s->unsafe);
 	if (s->capped > 0)
@@ -365,9 +367,13 @@ static void add_totals_view(struct buf *b, const struct class_results *r)
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
 		buf_str(b, "<tr>");
 		add_name_cell(b, s, &r->term->arena);
-		for (size_t k = 0; k < r->labs_n; k++)
-			add_points_cell(b, !*s->problem && s->has_lab[k], s->points[k]);
-		add_points_cell(b, !*s->problem, s->total);
+		bool has_hold = false;
+		for (size_t k = 0; k < r->labs_n; k++) {
+			bool is_held = student_held_work(r, s, r->lab[k]);
+			add_points_cell(b, !*s->problem && s->has_lab[k], is_held, s->points[k]);
+			has_hold |= is_held;
+		}
+		add_points_cell(b, !*s->problem, has_hold, s->total);
 		buf_str(b, "</tr>\n");
 	}
 	buf_str(b, "</tbody></table>\n</section>\n");

@@ -260,6 +260,27 @@ int class_results_read(struct class_results *r, struct semester *t, bool is_tota
 	return rc;
 }
 
+void class_results_read_scores(struct class_results *r, struct semester *t)
+{
+	*r = (struct class_results){ .term = t };
+	arena_init(&r->arena);
+	class_rows_find(r);
+	for (size_t i = 0; i < r->n; i++)
+		find_problems(r, &r->student[i]);
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		fill_column(r, lab);
+}
+
+const struct student_lab *student_held_work(const struct class_results *r, const struct student_result *row,
+	const char *lab)
+{
+	size_t position = semester_lab_named(r->term, lab);
+	for (size_t i = 0; i < row->members_n; i++)
+		if (r->term->student[row->member[i]].lab[position].hold_codes)
+			return &r->term->student[row->member[i]].lab[position];
+	return NULL;
+}
+
 static const char *shown_entry(const struct student_result *row, size_t lab)
 {
 	const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);

@@ -53,6 +53,8 @@ struct class_results {
 
 /* The term is borrowed until class_results_done, which is also needed after an error. */
 int class_results_read(struct class_results *, struct semester *, bool is_total, struct err *);
+/* Without anything that needs the verdicts, and so much faster. */
+void class_results_read_scores(struct class_results *, struct semester *);
 /* Compares the counted attempts of each lab. Returns how many rows resemble another; -1 and an error. */
 int class_results_find_similar(struct class_results *, struct err *);
 /* The attempt that the reports show: the counted one, or else the one that is not graded; or NULL. */
@@ -74,6 +76,9 @@ void class_results_check(const struct class_results *, json_t *warnings);
 /* The submission's grader error, unless the grader failed in the same test for an earlier one; or NULL.
  * With `of_run`, only rows that fail the run count as earlier. */
 const char *student_new_grader_error(const struct class_results *, const struct student_result *, bool of_run);
+/* The work of the row's first member whose score in this lab is not final (open_holds.h); or NULL. */
+const struct student_lab *student_held_work(const struct class_results *, const struct student_result *,
+	const char *lab);
 /* The sum over the assignment's labs. `points` has an entry for each lab. */
 double assignment_total(const struct class_results *, const double *points);
 void class_results_done(struct class_results *);

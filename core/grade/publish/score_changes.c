@@ -100,6 +100,34 @@ static void explain_attempt(struct buf *b, const struct student_lab *s, const js
 			json_get_string(before, "late", "on time"));
 }
 
+/* Removes one element from a list with ", " between them. NULL if the list does not have it. */
+static const char *list_without(struct arena *a, const char *list, const char *element)
+{
+	const char *all = arena_printf(a, ", %s, ", list), *found = strstr(all, arena_printf(a, ", %s, ", element));
+	if (!found)
+		return NULL;
+	const char *rest = arena_printf(a, "%.*s%s", (int)(found - all), all, found + strlen(element) + 2);
+	return strlen(rest) > 4 ? arena_printf(a, "%.*s", (int)strlen(rest) - 4, rest + 2) : "";
+}
+
+/* Takes the additions and deductions that both lists of items have out of both. */
+static void remove_kept_rows(struct semester *t, const struct student_lab *s, json_t *before, json_t *now)
+{
+	json_t *row, *both[] = { before, now };
+	for (size_t i = 0; (row = json_array_get(json_get(s->adjustments, "adjustment"), i)); i++) {
+		struct buf text = BUF_EMPTY;
+		adjustment_print(&text, "adjustment", semester_own(t, json_pack("[O]", row)));
+		for (size_t k = 0; k < ARRAY_LEN(both); k++) {
+			const char *rest = list_without(&t->arena, json_text(both[k], "adjustment"), buf_cstr(&text));
+			if (!rest)
+				break;
+			json_object_del(both[k], "adjustment");
+			person_set(both[k], "adjustment", rest);
+		}
+		buf_done(&text);
+	}
+}
+
 static void explain_items(struct buf *b, const struct student_lab *s, json_t *before, json_t *now)
 {
 	const char *item;
@@ -129,6 +157,7 @@ static void explain(struct buf *b, struct semester *t, size_t lab, const struct 
 		buf_str(b, "no submission belongs to this student any more");
 	} else {
 		explain_attempt(b, s, before, now);
+		remove_kept_rows(t, s, json_get(before, "items"), json_get(now, "items"));
 		explain_items(b, s, json_get(before, "items"), json_get(now, "items"));
 	}
 	if (reported && !before)

@@ -80,27 +80,51 @@ static void add_roster_cell(struct table *t, const json_t *identity, const char 
 	buf_done(&cell);
 }
 
+/* "raft 42.5 (unknown-time); swim 10 (new-reason)", or "" if the row's scores are final. */
+static const char *held_cell(const struct class_results *r, const struct student_result *s)
+{
+	const char *cell = "";
+	for (size_t i = 0; i < r->labs_n; i++) {
+		const struct student_lab *held = student_held_work(r, s, r->lab[i]);
+		if (held)
+			cell = arena_printf(&r->term->arena, "%s%s%s %.9g (%s)", cell, *cell ? "; " : "", r->lab[i],
+				grade_round(held->points), held->hold_codes);
+	}
+	return cell;
+}
+
+static void add_number_if(struct table *t, bool is_known, double points)
+{
+	if (is_known)
+		add_number(t, points);
+	else
+		buf_char(&t->text, ',');
+}
+
 static void make_plain(struct table *t)
 {
+	bool has_holds = false;
+	for (size_t i = 0; i < t->class->n; i++)
+		has_holds |= *held_cell(t->class, &t->class->student[i]) != '\0';
 	t->assignment = NULL;
 	memset(t->has_column, true, sizeof t->has_column);
 	add_header(t, "submission", ",total,of");
 	for (size_t i = 0; t->roster && i < ARRAY_LEN(roster_columns); i++)
 		buf_printf(&t->text, ",%s", roster_columns[i][0]);
-	buf_char(&t->text, '\n');
+	buf_str(&t->text, has_holds ? ",held\n" : "\n");
 	for (const struct student_result *s = t->class->student; s < t->class->student + t->class->n; s++) {
 		if (*s->problem)
 			continue;
+		const char *held = held_cell(t->class, s);
 		add_fields(t, &s->who, 1);
 		for (size_t i = 0; i < t->class->labs_n; i++)
-			if (s->lacks_grade[i])
-				buf_char(&t->text, ',');
-			else
-				add_number(t, s->points[i]);
-		add_number(t, s->total);
+			add_number_if(t, !s->lacks_grade[i] && !student_held_work(t->class, s, t->class->lab[i]), s->points[i]);
+		add_number_if(t, !*held, s->total);
 		add_number(t, s->possible);
 		for (size_t i = 0; t->roster && i < ARRAY_LEN(roster_columns); i++)
 			add_roster_cell(t, s->identity, roster_columns[i][1]);
+		if (has_holds)
+			add_fields(t, (const char *[]){ "", held }, 2);
 		buf_char(&t->text, '\n');
 	}
 }

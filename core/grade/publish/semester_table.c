@@ -16,8 +16,8 @@ static void add_number(struct buf *b, double number, bool known)
 		grade_print(b, number);
 }
 
-/* Missing work counts as 0. Work that is not graded leaves the total open. Work that is excused or not due
- * is left out of it. */
+/* Missing work counts as 0. Work that is held or not graded leaves the total open. Work that is excused or not
+ * due is left out of it. */
 static void add_row(struct buf *b, const struct semester *t, const struct student *s, const char *page)
 {
 	double total = 0, possible = 0;
@@ -33,10 +33,10 @@ static void add_row(struct buf *b, const struct semester *t, const struct studen
 			buf_printf(b, ",%s", absence_label(in));
 			continue;
 		}
-		add_number(b, in->points, in->scored);
 		bool is_ungraded = in->problem || has_only_unseen_work(in);
-		buf_str(b, in->scored ? "" : is_ungraded ? "not graded" : "missing");
-		complete &= !is_ungraded;
+		add_number(b, in->points, in->scored && !in->hold_codes);
+		buf_str(b, in->hold_codes ? "held" : in->scored ? "" : is_ungraded ? "not graded" : "missing");
+		complete &= !in->hold_codes && !is_ungraded;
 		total += in->points;
 		possible += t->lab[lab].possible;
 	}

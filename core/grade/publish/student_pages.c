@@ -124,6 +124,15 @@ static struct student_report report_of(const struct class_results *r, const stru
 	return report;
 }
 
+/* The reasons are for the instructor only. NULL if the row's scores are final. */
+static const char *provisional_text(const struct class_results *r, const struct student_result *row, struct arena *a)
+{
+	const char *labs = "";
+	for (size_t k = 0; k < r->labs_n; k++)
+		labs = append(a, labs, ", ", student_held_work(r, row, r->lab[k]) ? r->lab[k] : "");
+	return *labs ? arena_printf(a, "the score for %s is held until your instructor has reviewed it.", labs) : NULL;
+}
+
 static int write_row(const struct class_results *r, const struct student_result *row, struct arena *a, struct err *e)
 {
 	struct semester *t = r->term;
@@ -133,6 +142,7 @@ static int write_row(const struct class_results *r, const struct student_result 
 	if (strcmp(submission, report.name) != 0)
 		about = append(a, about, ", ", arena_printf(a, "submission %s", submission));
 	report.about = *about ? about : NULL;
+	report.provisional = provisional_text(r, row, a);
 	remove_files(t, row->who, "", a);
 	return report.n < 0 || show_replays(t, row, g, report.n, e) != 0 ? -1 :
 		forms_report(report, g, t->ledger.folder, e);

@@ -295,6 +295,8 @@ void student_report_page(struct buf *b, const struct student_report *r)
 	if (*r->problem) {
 		grade_html(b, "<p><strong class=\"failed\">Not graded:</strong> %s</p>\n", r->problem);
 	} else {
+		if (r->provisional)
+			grade_html(b, "<p><strong class=\"unknown\">Provisional:</strong> %s</p>\n", r->provisional);
 		score_summary_add(b, r->grades, r->n, r->ungraded);
 		buf_str(b, "<p>");
 		add_safety_sentence(b, r, "<br>\n");
@@ -407,6 +409,8 @@ void student_report_gradescope(struct buf *b, const struct student_report *r)
 		seconds += r->grades[i].seconds;
 	}
 	add_problem(&output, r);
+	if (r->provisional)
+		add_as_text(&output, "Provisional", r->provisional, false);
 	add_safety_sentence(&output, r, "\n");
 	add_late_sentence(&output, r);
 	add_late_calculations(&output, r, false);

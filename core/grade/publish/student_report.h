@@ -11,6 +11,7 @@ struct student_report {
 	const char *problem;      /* "" if the submission is graded */
 	const char *const *notes; /* ended by NULL */
 	const char *const *ungraded; /* assignments without a score, ended by NULL; or NULL */
+	const char *provisional;     /* a sentence about the scores that are held back; or NULL */
 	const struct grade *grades;
 	int n;
 	double late_days, late_factor;

@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "adjustments.h"
+#include "decisions.h"
 #include "identity.h"
 #include "lateness.h"
 #include "person_name.h"
@@ -102,14 +103,17 @@ bool is_missing_zero(const json_t *row)
 	return strcmp(json_text(row, "reason"), MISSING_REASON) == 0 && json_number_value(json_get(row, "points")) == 0;
 }
 
-static void drop_lapsed_zero(const struct semester *t, size_t lab, struct student_lab *s)
+static void drop_lapsed_zero(struct semester *t, size_t lab, struct student_lab *s)
 {
 	const json_t *rows = json_get(s->adjustments, "adjustment");
-	if (json_array_size(rows) != 1 || !is_missing_zero(json_array_get(rows, 0)))
+	bool has_zero = false;
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		has_zero |= is_missing_zero(json_array_get(rows, i));
+	if (!has_zero)
 		return;
 	s->had_zero = s->attempts_n;
 	if (s->attempts_n || absence_has_extension(t, lab, s)) {
-		json_object_del(s->adjustments, "adjustment");
+		decision_drop(t, s, MISSING_REASON);
 		person_set(s->withdrawals, "adjustment", s->attempts_n ? "the work has arrived" : NOT_DUE_YET);
 	}
 }

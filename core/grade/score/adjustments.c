@@ -5,6 +5,7 @@
 
 #include "absences.h"
 #include "assignments.h"
+#include "decisions.h"
 #include "file_list.h"
 #include "identity.h"
 #include "registry.h"
@@ -16,7 +17,6 @@
 #include "semester_scores.h"
 #include "semester_teams.h"
 
-#define KIND "adjustments"
 #define BUILT_IN_ITEMS "adjustment score waiver attempt left"
 #define EVERYONE "everyone everybody all *"
 
@@ -176,8 +176,7 @@ static const char *numbered_attempt(const struct student_lab *s, int64_t number)
 static bool conflicts(const json_t *fact, const json_t *row)
 {
 	const json_t *rows = json_get(fact, "rows");
-	bool conflict = !word_in(json_get_string(row, "item", ""), "adjustment") || json_get(row, "withdrawn") ||
-		!json_array_size(rows);
+	bool conflict = !item_is_additive(json_text(row, "item"));
 	for (size_t i = 0; i < json_array_size(rows); i++)
 		conflict |= json_equal(json_get(json_array_get(rows, i), "reason"), json_get(row, "reason"));
 	return fact && conflict;
@@ -215,12 +214,12 @@ static int add_to_fact(struct semester *t, size_t lab, const struct student *s, 
 	if (conflicts(json_get(facts, key), row))
 		return err_set(e, "an earlier row already has this %s for %s; remove one of them", item, label);
 	if (!json_get(facts, key))
-		json_object_set_new_nocheck(facts, key, json_pack("{s:s, s:s, s:O*, s:[], s:O}", "lab", t->lab[lab].name,
-			"item", item, "person", s ? s->person : NULL, "rows", "reason", json_get(row, "reason")));
-	if (!json_get(row, "withdrawn"))
-		json_array_append_new(json_get(json_get(facts, key), "rows"), json_pack("{s:O, s:O*, s:s*, s:O*, s:o*}",
-			"reason", json_get(row, "reason"), "points", json_get(row, "points"), "attempt", attempt,
-			"regrade", json_get(row, "regrade"), "everyone", s ? NULL : json_true()));
+		json_object_set_new_nocheck(facts, key, json_pack("{s:s, s:s, s:O*, s:o*, s:[]}", "lab", t->lab[lab].name,
+			"item", item, "person", s ? s->person : NULL, "student", s ? json_integer(s - t->student) : NULL, "rows"));
+	json_array_append_new(json_get(json_get(facts, key), "rows"), json_pack("{s:O, s:O*, s:s*, s:O*, s:o*, s:O*}",
+		"reason", json_get(row, "reason"), "points", json_get(row, "points"), "attempt", attempt,
+		"regrade", json_get(row, "regrade"), "everyone", s ? NULL : json_true(),
+		"withdrawn", json_get(row, "withdrawn")));
 	return 0;
 }
 
@@ -235,7 +234,7 @@ static int add_regrade(struct semester *t, size_t lab, const struct student *s, 
 	if (s && !s->lab[lab].attempts_n)
 		warning_add(t->warnings, "%s: %s has no work, so the regrade has no effect yet", t->lab[lab].name,
 			semester_student_label(t, s));
-	return gradebook_exclude_old_releases(t->ledger.book, e);
+	return 0;
 }
 
 /* A student's row in grades.csv can be named after a team of one, so that name means the student in every lab. */
@@ -276,11 +275,10 @@ static int take_row(struct semester *t, json_t *row, json_t *const *found, json_
 	return 0;
 }
 
-int adjustments_store(struct semester *t, const json_t *rows, struct err *e)
+int adjustments_store(struct semester *t, const json_t *rows, const char *path, struct err *e)
 {
 	json_t *names = semester_own(t, json_object()), *facts = semester_own(t, json_object()), *row;
 	json_t *found[SEMESTER_LABS_MAX] = { NULL };
-	const char *key;
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
 		json_object_set(names, json_get_string(row, "student", ""), row);
 	for (size_t lab = 0; lab < t->labs_n; lab++)
@@ -288,32 +286,23 @@ int adjustments_store(struct semester *t, const json_t *rows, struct err *e)
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
 		if (take_row(t, row, found, facts, e) != 0)
 			return err_wrap(e, "row %lld", (long long)json_get_int(row, "row", 0));
-	json_object_foreach(facts, key, row)
-		if (ledger_put_fact(&t->ledger, KIND, key, json_incref(row), e) != 0)
-			return -1;
-	return 0;
+	return decisions_store(t, facts, path, e);
 }
 
 /* --- applying --- */
 
-static void give_fact(struct semester *t, size_t lab, struct student_lab *s, const json_t *fact)
+static void give_fact(struct semester *t, size_t lab, struct student_lab *s, json_t *fact)
 {
 	const char *item = json_get_string(fact, "item", "");
-	json_t *rows = json_get(fact, "rows");
-	s->adjustments = s->adjustments ? s->adjustments : semester_own(t, json_object());
-	s->withdrawals = s->withdrawals ? s->withdrawals : semester_own(t, json_object());
-	if (!json_array_size(rows)) {
-		json_object_del(s->adjustments, item);
-		json_object_set(s->withdrawals, item, json_get(fact, "reason"));
-	} else if (manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS) || item_is_test(item) ||
-	    is_excuse(item, json_array_get(rows, 0))) {
-		json_object_set(s->adjustments, item, rows);
-	} else {
+	const json_t *row = json_array_get(json_get(fact, "rows"), 0);
+	if (!row || manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS) || item_is_test(item) ||
+	    is_excuse(item, row))
+		decision_apply(t, s, fact);
+	else
 		warning_add(t->warnings, "%s no longer has `manual: %s`, so its points do not count", t->lab[lab].name, item);
-	}
 }
 
-static void load_for_student(struct semester *t, size_t lab, const json_t *fact)
+static void load_for_student(struct semester *t, size_t lab, json_t *fact)
 {
 	json_t *person = json_get(fact, "person");
 	size_t at = person_index_find(&t->index, person);
@@ -322,28 +311,29 @@ static void load_for_student(struct semester *t, size_t lab, const json_t *fact)
 }
 
 /* Those who are members of the attempt only by Canvas's word, and have no such item of their own. */
-static void give_to_unnamed_members(struct semester *t, const struct attempt *a, const json_t *fact)
+static void give_to_unnamed_members(struct semester *t, const struct attempt *a, json_t *fact)
 {
 	const char *item = json_text(fact, "item");
 	size_t listed = json_array_size(json_get(json_get(a->entry, "facts"), "people"));
 	for (size_t i = listed ? listed : 1; i < a->members_n; i++) {
 		struct student_lab *teammate = &t->student[a->member[i]].lab[a->lab];
-		const json_t *own = adjustment_of(teammate, item);
-		if (own ? is_missing_zero(own) : !json_get(teammate->withdrawals, item))
+		if (item_is_additive(item))
+			decisions_share(t, &t->student[a->member[0]].lab[a->lab], teammate);
+		else if (!json_get(teammate->decisions, item))
 			give_fact(t, a->lab, teammate, fact);
 	}
 }
 
 /* Where Canvas gives a group one score, its download names one member, who stands for the group. */
-static void load_for_teammates(struct semester *t, size_t lab, const json_t *fact)
+static void load_for_teammates(struct semester *t, size_t lab, json_t *fact)
 {
 	size_t named = person_index_find(&t->index, json_get(fact, "person"));
 	if (named == PERSON_NONE)
 		return;
 	const struct student_lab *s = &t->student[named].lab[lab];
 	const json_t *row = adjustment_of(s, json_text(fact, "item"));
-	bool is_current = row && row == json_array_get(json_get(fact, "rows"), 0);
-	if (!is_current || is_missing_zero(row) || is_excuse(json_text(fact, "item"), row) ||
+	bool is_current = item_is_additive(json_text(fact, "item")) || row == json_array_get(json_get(fact, "rows"), 0);
+	if (!row || !is_current || is_excuse(json_text(fact, "item"), row) ||
 	    !*person_get(s->roster_row, ROSTER_CANVAS_SHARED))
 		return;
 	for (size_t i = 0; i < s->attempts_n; i++)
@@ -351,7 +341,7 @@ static void load_for_teammates(struct semester *t, size_t lab, const json_t *fac
 			give_to_unnamed_members(t, s->attempt[i], fact);
 }
 
-static void load_for_everyone(struct semester *t, size_t lab, const json_t *fact)
+static void load_for_everyone(struct semester *t, size_t lab, json_t *fact)
 {
 	const char *item = json_get_string(fact, "item", "");
 	if (json_array_size(json_get(fact, "rows")))
@@ -364,15 +354,15 @@ static void load_for_everyone(struct semester *t, size_t lab, const json_t *fact
 int adjustments_load(struct semester *t, struct err *e)
 {
 	static const struct {
-		void (*load)(struct semester *, size_t lab, const json_t *fact);
+		void (*load)(struct semester *, size_t lab, json_t *fact);
 		bool is_for_everyone;
 	} passes[] = { { load_for_student, false }, { load_for_teammates, false }, { load_for_everyone, true } };
-	json_t *facts = semester_own(t, ledger_facts(&t->ledger, KIND, e)), *fact;
+	json_t *facts = semester_own(t, ledger_facts(&t->ledger, FACT_DECISION, e)), *fact;
 	const char *key;
 	for (size_t i = 0; i < ARRAY_LEN(passes); i++)
 		json_object_foreach(facts, key, fact) {
 			size_t lab = semester_lab_named(t, json_get_string(fact, "lab", ""));
-			if (lab < t->labs_n && passes[i].is_for_everyone == !json_get(fact, "person"))
+			if (lab < t->labs_n && json_get(fact, "rows") && passes[i].is_for_everyone == !json_get(fact, "person"))
 				passes[i].load(t, lab, fact);
 		}
 	return facts ? 0 : -1;

@@ -1,7 +1,7 @@
 /* adjustments.h - the instructor's decisions about one student in one lab (adjustments_file.h).
  *
  * They belong to the student, not to an attempt, so they survive a regrade. A student's "adjustments" map each item to
- * an array of {reason, points or attempt}. A file replaces the items that it names, and leaves the others.
+ * an array of {reason, points or attempt}. decisions.h says what a later file changes.
  * A regrade (rubric.h) for everyone is added to each student who has work, and no regrade of that test. */
 #ifndef DLAB_ADJUSTMENTS_H
 #define DLAB_ADJUSTMENTS_H
@@ -9,7 +9,7 @@
 #include "semester.h"
 
 /* Fails, and names the row, unless each row has one lab, one student or team, and a valid item. */
-int adjustments_store(struct semester *, const json_t *rows, struct err *);
+int adjustments_store(struct semester *, const json_t *rows, const char *path, struct err *);
 int adjustments_load(struct semester *, struct err *);
 /* The item's first row, or NULL. */
 const json_t *adjustment_of(const struct student_lab *, const char *item);

@@ -69,7 +69,7 @@ int grade_run_keep_decisions(const struct ledger *l, struct err *e)
 {
 	return gradebook_run(l->book, "UPDATE runs SET inputs = json_set(inputs, '$.facts', json((SELECT " FACTS_AS_JSON
 		" FROM (SELECT * FROM facts WHERE run = ?1 AND kind IN ('adjustments', "
-		"'join', '" FACT_CONFIRMED "') ORDER BY rowid)))) WHERE id = ?1", SQL_TEXTS(l->run), e);
+		"'join', 'dispute', '" FACT_CONFIRMED "') ORDER BY rowid)))) WHERE id = ?1", SQL_TEXTS(l->run), e);
 }
 
 /* An undo is later than its runs, and can itself be undone. */

@@ -14,8 +14,8 @@
 #include "lab.h"
 #include "rubric.h"
 
-/* Format 6 has the tables of format 5. A gradebook gets it only with gradebook_exclude_old_releases. */
-enum { BUSY_MS = 20000, FORMAT_VERSION = 5, FORMAT_NEWEST = 6 };
+/* Later formats have the tables of format 5. A gradebook gets them only with gradebook_require_format. */
+enum { BUSY_MS = 20000, FORMAT_VERSION = 5, FORMAT_NEWEST = GRADEBOOK_WITH_DECISIONS };
 
 /* Version 1, which dlab 0.2.0 wrote without a version number. */
 static const char CREATE[] =
@@ -137,9 +137,12 @@ static int migrate(struct gradebook *g, struct err *e)
 	return execute(g, TO_VERSION_5, e);
 }
 
-int gradebook_exclude_old_releases(struct gradebook *g, struct err *e)
+int gradebook_require_format(struct gradebook *g, int format, struct err *e)
 {
-	return execute(g, "PRAGMA user_version = 6", e);
+	char sql[32];
+	int version = format_of(g, e);
+	snprintf(sql, sizeof sql, "PRAGMA user_version = %d", format);
+	return version < 0 ? -1 : version < format ? execute(g, sql, e) : 0;
 }
 
 static struct gradebook *open_file(const char *folder, int flags, struct err *e)
@@ -537,8 +540,8 @@ int gradebook_import(struct gradebook *g, const char *folder, const char *more_s
 {
 	struct gradebook *part = gradebook_open(folder, e);
 	int rc = part ? change(g, "ATTACH ?1 AS part", (const char *[]){ part->path }, 1, e) : -1, code = SQLITE_DONE;
-	if (rc == 0 && format_of(part, e) == FORMAT_NEWEST)
-		rc = gradebook_exclude_old_releases(g, e);
+	if (rc == 0)
+		rc = gradebook_require_format(g, format_of(part, e), e);
 	gradebook_close(part);
 	if (rc != 0)
 		return -1;

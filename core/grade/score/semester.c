@@ -18,6 +18,14 @@ size_t semester_lab_named(const struct semester *t, const char *name)
 	return i;
 }
 
+const struct student_lab *semester_find_work(struct semester *t, const json_t *record)
+{
+	size_t lab = semester_lab_named(t, json_text(record, "lab"));
+	json_t *person = json_get(record, "person");
+	size_t student = person ? person_index_find(&t->index, person) : PERSON_NONE;
+	return lab < t->labs_n && student != PERSON_NONE ? &t->student[student].lab[lab] : NULL;
+}
+
 json_t *semester_rubric(struct semester *t)
 {
 	for (size_t i = 0; i < t->labs_n; i++)
@@ -91,7 +99,7 @@ static int put_rubric(struct semester *t, const char *lab, json_t *fact, struct 
 {
 	bool is_new = rubric_names_own_tests(json_get(fact, "rubric"));
 	int rc = ledger_put_fact(&t->ledger, "rubric", lab, fact, e);
-	return rc == 0 && is_new ? gradebook_exclude_old_releases(t->ledger.book, e) : rc;
+	return rc == 0 && is_new ? gradebook_require_format(t->ledger.book, GRADEBOOK_WITH_OWN_TESTS, e) : rc;
 }
 
 static json_t *with_late_days_of(const json_t *rubric, const json_t *other)

@@ -62,6 +62,7 @@ struct student_lab {
 	double late_days;    /* without a course */
 	bool has_late_days;  /* the rubric lists them, if only as 0 */
 	json_t *adjustments; /* adjustments.h; or NULL */
+	json_t *decisions;   /* maps each subject to its last fact (decisions.h); or NULL */
 	json_t *withdrawals; /* maps each withdrawn item to the reason; or NULL */
 	double *regraded;    /* what each attempt earns with this student's regrades; NULL if there are none */
 
@@ -75,6 +76,7 @@ struct student_lab {
 	const char *problem;               /* why work has no score; NULL if it has one, or is missing */
 	bool scored;
 	double points;
+	const char *hold_codes, *hold_reason; /* why the score is not final (open_holds.h); or NULL */
 };
 
 struct student {
@@ -118,6 +120,8 @@ void semester_done(struct semester *);
 json_t *semester_own(struct semester *, json_t *);
 /* labs_n if the term has no such lab. */
 size_t semester_lab_named(const struct semester *, const char *name);
+/* The student and lab of a record with "person" and "lab"; NULL if the term lacks either. */
+const struct student_lab *semester_find_work(struct semester *, const json_t *record);
 /* Of the first named lab, for what a rubric says about all labs. */
 json_t *semester_rubric(struct semester *);
 /* The run has no download and is about several labs, so it must not spread one lab's teams or late days to the rest. */

@@ -109,7 +109,7 @@ int semester_update(struct semester *t, const struct semester_inputs *in, struct
 	semester_attempts_find(t);
 	if (adjustments_load(t, e) != 0 || lateness_resolve(t, e) != 0 || given_times_store(t, in->times, e) != 0)
 		return -1;
-	if (adjustments_store(t, in->adjustments, e) == 0)
+	if (adjustments_store(t, in->adjustments, in->adjustments_path, e) == 0)
 		return 0;
 	err_wrap(e, "%s", in->adjustments_path);
 	return SEMESTER_BAD_INPUT;

@@ -1,5 +1,6 @@
 #include "student_joins.h"
 
+#include "adjustments.h"
 #include <strings.h>
 
 #include "identity.h"
@@ -26,11 +27,15 @@ int student_joins_store(struct semester *t, const char *old, const char *new, st
 		return SEMESTER_BAD_INPUT;
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		const char *item;
-		json_t *rows;
-		json_object_foreach(a->lab[lab].adjustments, item, rows)
-			if (json_get(b->lab[lab].adjustments, item) && !json_equal(rows, json_get(b->lab[lab].adjustments, item)))
+		json_t *decision;
+		json_object_foreach(a->lab[lab].decisions, item, decision) {
+			const json_t *rows = json_get(decision, "rows"), *other = json_get(b->lab[lab].decisions, item);
+			bool is_old_set = json_get(decision, "subject") && !json_get(decision, "file");
+			bool replaces_set = is_old_set && adjustment_of(&b->lab[lab], "adjustment"); /* decisions.h */
+			if (other ? !json_equal(rows, json_get(other, "rows")) : replaces_set)
 				warning_add(t->warnings, "%s: both records have the item \"%s\", and only the later one counts",
 					t->lab[lab].name, item);
+		}
 	}
 	json_t *records = json_array();
 	add_distinct(records, a->records);

@@ -4,6 +4,8 @@
 
 #include "adjustments.h"
 #include "class_rows.h"
+#include "decisions.h"
+#include "disputes.h"
 #include "grade_runs.h"
 #include "identity.h"
 #include "pending_entries.h"
@@ -14,6 +16,7 @@
 
 #define HELD_BACK "Held back"
 #define LEFT_OUT "Left out"
+#define NO_CODE "needs-repair" /* stands for a problem that cannot be confirmed */
 #define UNKNOWN_BUILD "an earlier release, which did not record its build"
 
 struct checker {
@@ -30,11 +33,15 @@ struct checker {
 
 /* --- findings --- */
 
+void export_check_add_finding(struct export_check *check, struct arena *a, struct export_finding f)
+{
+	check->finding = arena_room(a, check->finding, check->n, &check->cap, sizeof *check->finding);
+	check->finding[check->n++] = f;
+}
+
 static void add_finding(struct checker *c, const struct export_finding *f)
 {
-	struct export_check *check = c->check;
-	check->finding = arena_room(c->arena, check->finding, check->n, &check->cap, sizeof *check->finding);
-	check->finding[check->n++] = *f;
+	export_check_add_finding(c->check, c->arena, *f);
 }
 
 static void add_repair(struct checker *c, struct export_finding *f, const char *purpose, const char *arguments)
@@ -67,10 +74,28 @@ static bool is_confirmed(struct checker *c, struct hold hold)
 	return confirmations_cover(&c->confirmations, hold);
 }
 
+/* Every hold is listed through this function. It is about one person of the row, or all for NULL, and about one lab,
+ * or all exported ones for ALL_LABS. */
+#define ALL_LABS SIZE_MAX
+static void list_hold(struct checker *c, const struct student_result *row, const json_t *person, size_t lab,
+	const char *code, const char *reason)
+{
+	struct export_check *check = c->check;
+	for (size_t i = 0; i < row->members_n; i++)
+		for (size_t k = 0; k < c->term->labs_n; k++) {
+			bool is_meant = (!person || person == identity_person(row->identity, i)) && (lab == ALL_LABS || lab == k);
+			if (!is_meant || !c->term->lab[k].named)
+				continue;
+			check->hold = arena_room(c->arena, check->hold, check->holds_n, &check->holds_cap, sizeof *check->hold);
+			check->hold[check->holds_n++] = (struct score_hold){ row->member[i], k, code ? code : NO_CODE, reason };
+		}
+}
+
 static void hold_row(struct checker *c, struct export_finding *f, struct student_result *row, size_t lab,
-	const char *reason)
+	const char *code, const char *reason)
 {
 	row->held = reason;
+	list_hold(c, row, NULL, lab, code, reason);
 	file_list_add(c->arena, &f->students, class_row_name(c->term, row, lab));
 }
 
@@ -131,6 +156,7 @@ static void hold_submitters(struct checker *c, struct export_finding *f, const s
 				file_list_add(c->arena, &f->students, arena_printf(c->arena, "their teammate %s",
 					semester_student_label(c->term, &c->term->student[row->member[k]])));
 		row->held = "some of their work is still to be graded or merged";
+		list_hold(c, row, NULL, lab, "unfinished", row->held);
 	}
 }
 
@@ -237,7 +263,7 @@ static void check_builds(struct checker *c, size_t lab)
 			continue;
 		const char *build = build_of(row->student->lab[lab].counted);
 		other = !other || strcmp(other, build) == 0 ? build : "other builds";
-		hold_row(c, &f, row, lab, "a different build of dlab graded the rest of the class");
+		hold_row(c, &f, row, lab, "other-build", "a different build of dlab graded the rest of the class");
 	}
 	if (!other)
 		return;
@@ -303,7 +329,7 @@ static void check_starters(struct checker *c, size_t lab)
 		const char *key = arena_printf(c->arena, "%s starter %s", name, attempt_id(a));
 		if (is_confirmed(c, (struct hold){ "starters", key, row, a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL, NULL }))
 			continue;
-		hold_row(c, &f, row, lab, "their download has mostly unchanged starters");
+		hold_row(c, &f, row, lab, "starters", "their download has mostly unchanged starters");
 		for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
 			count_run(runs, entry);
 	}
@@ -329,6 +355,7 @@ static void check_duplicates(struct checker *c, size_t lab)
 		f.problem = arena_printf(c->arena, "%s: \"%s\" and \"%s\" belong to the same student", name, rival->who,
 			s->counted->who);
 		file_list_add(c->arena, &f.students, semester_student_label(c->term, row->student));
+		list_hold(c, row, NULL, lab, NULL, "the student has two submissions in one download");
 		add_repair(c, &f, "Grade the right one alone", arena_printf(c->arena, "SUBMISSION --labs %s", name));
 		add_repair(c, &f, "Or choose an attempt", arena_printf(c->arena, "--labs %s --adjust FILE", name));
 		add_finding(c, &f);
@@ -431,6 +458,72 @@ static const char *hold_member(struct checker *c, const struct student_result *r
 	return class_row_exported_name(c->term, row);
 }
 
+/* --- what people have entered (decisions.h, disputes.h) --- */
+
+struct entry_doubt {
+	struct checker *checker;
+	struct export_finding finding;
+	const char *code, *problem;
+	size_t lab, student;
+};
+
+/* The confirmation lasts as long as `facts`, whichever attempt counts. */
+static void doubt_entry(struct entry_doubt *d, const char *facts, const char *detail)
+{
+	struct checker *c = d->checker;
+	const struct student *s = &c->term->student[d->student];
+	struct student_result *row = row_of(c->results, d->student);
+	const char *text = arena_printf(c->arena, "%s %s", student_id(s), facts);
+	const char *key = arena_printf(c->arena, "%s %s %016llx", c->term->lab[d->lab].name, d->code,
+		(unsigned long long)hash_bytes(0, text, strlen(text)));
+	if (!row || row->exempt || is_confirmed(c, (struct hold){ d->code, key, row, CONFIRM_ALL, NULL }))
+		return;
+	row->held = d->problem;
+	list_hold(c, row, NULL, d->lab, d->code, d->problem);
+	d->finding.problem = arena_printf(c->arena, "%s: %s", c->term->lab[d->lab].name, d->problem);
+	add_student(c, &d->finding, class_row_name(c->term, row, d->lab), detail);
+}
+
+static void doubt_rewording(void *doubt, const char *old, const char *new)
+{
+	struct entry_doubt *d = doubt;
+	struct arena *a = d->checker->arena;
+	doubt_entry(d, arena_printf(a, "%s\n%s", old, new), arena_printf(a, "\"%s\" in place of \"%s\"", new, old));
+}
+
+static void check_rewordings(struct checker *c, size_t lab)
+{
+	const struct doubt_advice advice = { "If it replaces the old one, pass a row with the old reason and the points "
+		"\"withdrawn\"", "--adjust FILE", "To count both", .code = "new-reason" };
+	struct entry_doubt d = { c, new_finding(false), advice.code,
+		"an adjustment has a new reason, and could be a correction or a second adjustment", .lab = lab };
+	for (; d.student < c->term->students_n; d.student++)
+		decisions_each_rewording(c->term, &c->term->student[d.student].lab[lab], doubt_rewording, &d);
+	add_with_advice(c, &d.finding, &advice, arena_printf(c->arena, "--labs %s", c->term->lab[lab].name));
+}
+
+static void check_disputes(struct checker *c, size_t lab)
+{
+	struct semester *t = c->term;
+	const struct doubt_advice advice = { "Enter the right points in a new file, or the right time with --times",
+		"--adjust FILE", "To keep these scores", .code = MERGE_CONFLICT };
+	struct entry_doubt d = { c, new_finding(false), advice.code,
+		"merged folders disagree about some scores", .lab = lab };
+	json_t *disputes = semester_own(t, ledger_facts(&t->ledger, FACT_DISPUTE, c->error)), *dispute;
+	const char *key;
+	c->failed |= !disputes;
+	json_object_foreach(disputes, key, dispute) {
+		const struct student_lab *s = semester_find_work(t, dispute);
+		json_t *state = json_get(dispute, "state");
+		if (!s || strcmp(json_text(dispute, "lab"), t->lab[lab].name) != 0 || !dispute_is_open(t, s, state))
+			continue;
+		d.student = person_index_find(&t->index, json_get(dispute, "person"));
+		doubt_entry(&d, ledger_json_text(c->arena, state),
+			arena_printf(c->arena, "in the other folder %s", json_text(dispute, "reason")));
+	}
+	add_with_advice(c, &d.finding, &advice, arena_printf(c->arena, "--labs %s", t->lab[lab].name));
+}
+
 /* --- what the gradebook lacks --- */
 
 static bool is_score_confirmed(struct checker *c, const struct score_case *s, size_t member, const char *code,
@@ -447,12 +540,30 @@ static bool is_score_confirmed(struct checker *c, const struct score_case *s, si
 	return false;
 }
 
+/* The export leaves out a row that lacks one of its labs, but the tables have the row's other scores. */
+static bool sees_score(const struct checker *c, const struct score_rule *rule, const struct student_result *row,
+	size_t lab)
+{
+	bool is_about_work = rule->kind == RULE_WORK || rule->kind == RULE_LATENESS;
+	bool is_partial = row->assigned_n && row->assigned_n < c->results->assigned_n && row->student->lab[lab].scored;
+	return sees_row(c, row) || (is_about_work && is_partial && !row->exempt);
+}
+
+static void list_rule_hold(struct checker *c, const struct score_rule *rule, const struct score_case *s, size_t member,
+	const char *problem)
+{
+	const json_t *person = rule->kind == RULE_RECIPIENT ? identity_person(s->row->identity, member) : NULL;
+	for (size_t lab = 0; lab < c->term->labs_n && !rule->advice.is_expected; lab++)
+		if (lab == s->lab || (rule->kind == RULE_LATENESS && score_case_passes_on_slip_days(s, lab)))
+			list_hold(c, s->row, person, lab, rule->advice.code, problem);
+}
+
 static void check_score_rule(struct checker *c, const struct score_rule *rule, struct score_case s)
 {
 	struct export_finding f = new_finding(rule->advice.is_expected);
 	const char *lab = c->term->lab[s.lab].name;
 	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
-		for (size_t i = 0; i < row->members_n && sees_row(c, row); i++) {
+		for (size_t i = 0; i < row->members_n && sees_score(c, rule, row, s.lab); i++) {
 			struct doubt d = { 0 };
 			s.row = row;
 			s.student = &c->term->student[row->member[i]];
@@ -461,6 +572,7 @@ static void check_score_rule(struct checker *c, const struct score_rule *rule, s
 				continue;
 			if (rule->kind != RULE_RECIPIENT)
 				row->held = d.problem;
+			list_rule_hold(c, rule, &s, i, d.problem);
 			f.problem = arena_printf(c->arena, "%s: %s", lab, d.problem);
 			add_student(c, &f,
 				rule->kind == RULE_RECIPIENT ? hold_member(c, row, i) : class_row_name(c->term, row, s.lab), d.detail);
@@ -472,8 +584,10 @@ static void check_score_rule(struct checker *c, const struct score_rule *rule, s
 static void check_scores(struct checker *c, size_t lab)
 {
 	struct score_case s = { .results = c->results, .term = c->term, .lab = lab, .title = c->check->title,
-		.conflicts = c->check->conflicts, .canvas = c->check->push };
+		.canvas = c->check->push };
 	if (c->term->course && c->term->course->audience != COURSE_ORIGINAL && c->results->n == 1)
+		return;
+	if (!c->term->lab[lab].named && !(c->term->course && c->term->course->slip_days))
 		return;
 	c->failed |= score_case_prepare(&s, c->error) != 0;
 	for (const struct score_rule *rule = score_rules; rule->finds && !c->failed; rule++)
@@ -500,6 +614,8 @@ static void hold_target(struct checker *c, struct push_target *t, const struct p
 	const char *key)
 {
 	t->held = true;
+	if (t->person && !rule->only_push && !rule->advice.is_expected)
+		list_hold(c, t->row, t->person, ALL_LABS, rule->advice.code, d->problem);
 	if (!json_is_array(json_get(t->person, "held")))
 		json_object_set_new(t->person, "held", json_array());
 	if (!rule->only_push)
@@ -555,7 +671,7 @@ static const char *held_key(struct checker *c, size_t student)
 static void store_holds(struct checker *c)
 {
 	const struct push_plan *p = c->check->push;
-	if (c->check->push_url && (p->other_lab || p->has_other_files || p->assignment.unread || *p->error.text))
+	if (c->check->push_url && !push_plan_is_usable(p))
 		return;
 	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
 		for (size_t i = 0; i < row->members_n && !c->failed; i++) {
@@ -603,11 +719,16 @@ static void apply_stored_holds(struct checker *c)
 	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
 		for (size_t i = 0; i < row->members_n; i++) {
 			const char *key = held_key(c, row->member[i]);
-			const json_t *hold;
-			for (size_t k = 0; key && (hold = json_array_get(json_get(c->local, key), k)); k++)
-				if (json_is_true(json_get(hold, "expected")) == c->finds_exempt && !row->exempt &&
-				    still_holds(c, hold, row, identity_person(row->identity, i)))
-					report_stored_hold(c, hold, hold_member(c, row, i));
+			const json_t *hold, *person = identity_person(row->identity, i);
+			for (size_t k = 0; key && (hold = json_array_get(json_get(c->local, key), k)); k++) {
+				if (json_is_true(json_get(hold, "expected")) != c->finds_exempt || row->exempt ||
+				    !still_holds(c, hold, row, person))
+					continue;
+				report_stored_hold(c, hold, hold_member(c, row, i));
+				if (!c->finds_exempt)
+					list_hold(c, row, person, ALL_LABS, json_get(hold, "key") ? code_of(hold) : NULL,
+						json_text(hold, "problem"));
+			}
 		}
 }
 
@@ -655,6 +776,8 @@ static void check_lab(struct checker *c, size_t lab)
 		check_builds(c, lab);
 		check_starters(c, lab);
 	}
+	check_rewordings(c, lab);
+	check_disputes(c, lab);
 	check_duplicates(c, lab);
 	check_ungraded(c, lab, true);
 	check_ungraded(c, lab, false);

@@ -23,6 +23,14 @@ struct export_finding {
 	bool fails;                /* the run must not end with status 0 */
 };
 
+#define MERGE_CONFLICT "merge-conflict"
+
+/* One student's score in one lab is held back. */
+struct score_hold {
+	size_t student, lab;
+	const char *code, *reason;
+};
+
 struct export_check {
 	/* Set by the caller. */
 	const char *out; /* the output folder, quoted for a shell */
@@ -32,16 +40,19 @@ struct export_check {
 	struct push_plan *push;  /* NULL unless Canvas was read */
 	const char *push_url;    /* quoted for a shell; NULL unless the scores are pushed */
 	const char *title;       /* of the total's column; or NULL */
-	const json_t *conflicts; /* ledger_merge.h; or NULL */
+	bool is_merge;           /* a conflict fails the run, whichever lab it is in */
 
 	struct export_finding *finding;
 	size_t n, cap;
+	struct score_hold *hold;
+	size_t holds_n, holds_cap;
 	bool has_pending_work; /* an exported lab waits for a shard or an unfinished run */
 	size_t confirmed; /* decisions that this run has added */
 };
 
-/* Sets `held` in the rows, and in the targets of the push and their people. */
+/* Sets `held` in the rows, and in the targets of the push and their people. Commands call it through open_holds.h. */
 int export_check_run(struct export_check *, struct class_results *, struct err *);
+void export_check_add_finding(struct export_check *, struct arena *, struct export_finding);
 /* Appends a finding as lines that name at most `names_max` students. */
 void export_finding_print(struct buf *, const struct export_finding *, size_t names_max, const char *line_break);
 /* 1 if the check would hold back scores of this lab because of their build, otherwise 0; -1 and an error. */

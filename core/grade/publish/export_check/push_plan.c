@@ -158,6 +158,11 @@ static void add_targets(struct push_plan *p)
 		add_newcomers(p);
 }
 
+bool push_plan_is_usable(const struct push_plan *p)
+{
+	return !p->other_lab && !p->has_other_files && !p->assignment.unread && !*p->error.text;
+}
+
 bool push_target_is_ready(const struct push_plan *p, const struct push_target *t)
 {
 	return t->row && !t->held && student_is_exported(p->results, t->row);

@@ -41,6 +41,8 @@ struct push_plan {
 int push_plan_read(struct push_plan *, const char *url, const char *token, const struct class_results *, struct err *);
 /* Also for a plan that is all zeros. */
 void push_plan_done(struct push_plan *);
+/* Canvas was read, and the address is that of the exported labs. */
+bool push_plan_is_usable(const struct push_plan *);
 /* It has a score that is not held back. */
 bool push_target_is_ready(const struct push_plan *, const struct push_target *);
 /* Canvas's own time for the counted attempt, with any extension there, costs no points or slip days. */

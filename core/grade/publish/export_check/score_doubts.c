@@ -310,13 +310,6 @@ static bool outdated_rival(const struct score_case *c, struct doubt *d)
 	return d->detail && !adjustment_of(c->in, "attempt");
 }
 
-static bool merge_conflict(const struct score_case *c, struct doubt *d)
-{
-	d->problem = "the merged folders disagree about some scores";
-	return c->conflicts &&
-		json_get(c->conflicts, format(c, "%s %s", lab_of(c)->name, semester_student_label(c->term, c->student)));
-}
-
 /* --- points --- */
 
 static bool students_copy(const struct score_case *c, struct doubt *d)
@@ -488,7 +481,6 @@ const struct score_rule score_rules[] = {
 	{ excused_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
 	{ unassigned_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
 	{ lowered_in_canvas, RULE_RECIPIENT, { .is_expected = true, .keeps_score = true } },
-	{ merge_conflict, RULE_SCORE, { .repair = "Settle each conflict before the next run, which exports them." } },
 	{ students_copy, RULE_WORK, { "Grade the download again, with your own folder as --course.", .confirm = KEEP,
 	  .code = "students-copy" } },
 	{ ambiguous_group, RULE_WORK, { .repair = "Rename one of the groups, undo this run, and download again." } },
@@ -543,13 +535,17 @@ static bool lateness_matters(const struct score_case *c)
 	return deducts && has_points && !adjustment_of(c->in, "waiver");
 }
 
-/* An exported assignment is late, and gets the slip days that this one leaves. */
-static bool passes_on_slip_days(const struct score_case *c)
+bool score_case_passes_on_slip_days(const struct score_case *c, size_t lab)
 {
 	struct semester *t = c->term;
-	for (size_t lab = 0; t->course && t->course->slip_days && lab < t->labs_n; lab++)
-		if (t->lab[lab].named && t->lab[lab].assignment->due.at_s >= lab_of(c)->assignment->due.at_s &&
-		    lateness_has_cost(t, &c->student->lab[lab]))
+	return t->course && t->course->slip_days && t->lab[lab].assignment->due.at_s >= lab_of(c)->assignment->due.at_s &&
+		lateness_has_cost(t, &c->student->lab[lab]);
+}
+
+static bool reaches_export(const struct score_case *c)
+{
+	for (size_t lab = 0; lab < c->term->labs_n; lab++)
+		if (c->term->lab[lab].named && (lab == c->lab || score_case_passes_on_slip_days(c, lab)))
 			return true;
 	return false;
 }
@@ -558,7 +554,7 @@ bool score_rule_finds(const struct score_rule *rule, const struct score_case *c,
 {
 	bool tested = c->in->counted && !adjustment_of(c->in, "score");
 	if (rule->kind == RULE_LATENESS)
-		return tested && lateness_matters(c) && rule->finds(c, d) && (lab_of(c)->named || passes_on_slip_days(c));
+		return tested && lateness_matters(c) && rule->finds(c, d) && reaches_export(c);
 	if (c->term->untested && rule->kind == RULE_RECIPIENT)
 		return false;
 	return lab_of(c)->named && (tested || rule->kind != RULE_WORK) && rule->finds(c, d);

@@ -12,7 +12,6 @@ struct score_case {
 	struct semester *term;
 	size_t lab;
 	const char *title;       /* of the total's column; or NULL */
-	const json_t *conflicts; /* ledger_merge.h; or NULL */
 	struct push_plan *canvas; /* NULL unless this run has read Canvas */
 
 	/* Set by score_case_prepare. */
@@ -44,6 +43,8 @@ extern const struct score_rule score_rules[];
 
 /* Finds what is the same for all students of the lab. */
 int score_case_prepare(struct score_case *, struct err *);
+/* The case's lateness decides how many slip days are left for this other lab, where the student needs them. */
+bool score_case_passes_on_slip_days(const struct score_case *, size_t lab);
 bool score_rule_finds(const struct score_rule *, const struct score_case *, struct doubt *);
 
 #endif

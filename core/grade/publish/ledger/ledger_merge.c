@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "disputes.h"
 #include "file_list.h"
 #include "files.h"
 #include "folder_lock.h"
@@ -117,7 +118,8 @@ struct search {
 	const json_t *folders;
 	json_t *runs;     /* those that count, oldest first */
 	json_t *tried;    /* orders and shards, as keys */
-	json_t *reported; /* students and labs, as keys */
+	json_t *disputes; /* by lab and student */
+	struct semester merged; /* with the runs in the order of their times */
 	struct arena arena;
 };
 
@@ -176,23 +178,26 @@ static bool repeats_a_shard(struct search *s, const json_t *folder)
 	return hash && !is_new(s->tried, arena_printf(&s->arena, "shard %llx", (unsigned long long)hash));
 }
 
-static void report(struct search *s, const json_t *change, const json_t *folder, bool last)
+/* `t` has the runs in another order. */
+static void report(struct search *s, struct semester *t, const json_t *change, const json_t *folder, bool last)
 {
 	const char *student = json_text(change, "student"), *lab = json_text(change, "lab");
 	const char *old = json_text(change, "old"), *new = json_text(change, "new");
-	if (is_new(s->reported, arena_printf(&s->arena, "%s %s", lab, student)))
-		warning_add(s->like->warnings, "conflict in %s for %s: the score is %s, because the latest run counts. With "
-			"the runs of %s %s, it would be %s: %s", lab, student, *old ? old : "empty", json_text(folder, "folder"),
-			last ? "last" : "first", *new ? new : "empty", json_text(change, "reason"));
-}
-
-static int take_baseline(const struct search *s, struct err *e)
-{
-	struct semester t = semester_quiet_copy(s->like);
-	int rc = semester_compute(&t, e) == 0 ? score_changes_set_baseline(&t, e) : -1;
-	json_decref(t.warnings);
-	semester_done(&t);
-	return rc;
+	const char *key = arena_printf(&s->arena, "%s %s", lab, student);
+	const struct student_lab *counts = semester_find_work(&s->merged, change), *other = semester_find_work(t, change);
+	json_t *state = counts ? dispute_state(t, counts, other ? other : &(struct student_lab){ 0 }) : json_object();
+	if (json_get(s->disputes, key)) {
+		json_object_update(json_get(json_get(s->disputes, key), "state"), state);
+		json_decref(state);
+		return;
+	}
+	const char *reason = arena_printf(&s->arena, "it would be %s: %s", *new ? new : "empty",
+		json_text(change, "reason"));
+	warning_add(s->like->warnings, "conflict in %s for %s: the score is %s, because the latest run counts. With the "
+		"runs of %s %s, %s", lab, student, *old ? old : "empty", json_text(folder, "folder"), last ? "last" : "first",
+		reason);
+	json_object_set_new_nocheck(s->disputes, key, json_pack("{s:s, s:O*, s:o, s:o}", "lab", lab,
+		"person", json_get(change, "person"), "reason", json_string_nocheck(reason), "state", state));
 }
 
 static int try_order(struct search *s, const json_t *order, const json_t *folder, bool last, struct err *e)
@@ -202,7 +207,7 @@ static int try_order(struct search *s, const json_t *order, const json_t *folder
 	if (rc == 0) {
 		const json_t *changes = semester_compute(&t, e) == 0 ? score_changes_find_all(&t, e) : NULL;
 		for (size_t i = 0; i < json_array_size(changes); i++)
-			report(s, json_array_get(changes, i), folder, last);
+			report(s, &t, json_array_get(changes, i), folder, last);
 		rc = changes ? 0 : -1;
 		semester_done(&t);
 	}
@@ -213,7 +218,7 @@ static int try_order(struct search *s, const json_t *order, const json_t *folder
 static int try_orders(struct search *s, struct err *e)
 {
 	const json_t *folder;
-	int rc = take_baseline(s, e);
+	int rc = semester_compute(&s->merged, e) == 0 ? score_changes_set_baseline(&s->merged, e) : -1;
 	is_new(s->tried, order_key(s, s->runs));
 	for (int last = 1; last >= 0; last--)
 		for (size_t i = 0; rc == 0 && (folder = json_array_get(s->folders, i)); i++) {
@@ -231,7 +236,7 @@ static int find_conflicts(const struct semester *like, const json_t *folders, co
 	struct err *e)
 {
 	struct search s = { .like = like, .folders = folders, .runs = json_array(), .tried = json_object(),
-		.reported = conflicts };
+		.disputes = conflicts, .merged = semester_quiet_copy(like) };
 	arena_init(&s.arena);
 	for (size_t i = 0; i < json_array_size(runs); i++)
 		if (grade_run_counts(json_array_get(runs, i)))
@@ -240,6 +245,8 @@ static int find_conflicts(const struct semester *like, const json_t *folders, co
 		gradebook_run(like->ledger.book, "ROLLBACK TO trial; RELEASE trial", NULL, 0, e) == 0;
 	json_decref(s.runs);
 	json_decref(s.tried);
+	json_decref(s.merged.warnings);
+	semester_done(&s.merged);
 	arena_done(&s.arena);
 	return done ? 0 : -1;
 }

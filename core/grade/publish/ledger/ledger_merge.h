@@ -12,7 +12,7 @@
 json_t *ledger_merge_import(const struct ledger *, const char *name, char *const *folders, int n, json_t *warnings,
 	struct err *);
 /* Makes them count. Call it inside a transaction, with a term as for ledger_replay. Appends the ids of the new runs to
- * `merged`, and warns of each conflict. `conflicts` gets their labs and students as keys: "LAB LABEL". */
+ * `merged`, and warns of each conflict. `conflicts` gets them for disputes_store. */
 int ledger_merge_finish(const struct semester *like, const json_t *folders, json_t *merged, json_t *conflicts,
 	struct err *);
 /* After an error in either: takes out what was copied. */

@@ -223,6 +223,9 @@ static bool clean_facts(const struct removal *r, json_t *facts)
 		changed |= word_in(kind, "roster") ? clean_people(r, value, key) :
 			clean_by_name(r, word_in(kind, "times") ? value : late_days_of(value), key);
 		redact(r, value, "reason");
+		redact(r, value, "subject");
+		for (size_t k = 0; k < json_array_size(json_get(value, "rewords")); k++)
+			redact(r, json_array_get(json_get(value, "rewords"), k), "reason");
 		for (size_t k = 0; k < json_array_size(rows); k++)
 			redact(r, json_array_get(rows, k), "reason");
 		bool theirs = is_theirs(r, json_get(value, "person"), json_text(json_get(value, "person"), "scope"), "");

@@ -1,0 +1,178 @@
+#include "open_holds.h"
+
+#include <assert.h>
+
+#include "push_plan.h"
+
+/* A set of labs has a bit for each position in the term. */
+static_assert(SEMESTER_LABS_MAX <= 64, "a set of labs must fit 64 bits");
+#define LAB_BIT(lab) ((uint64_t)1 << (lab))
+
+struct recall {
+	struct export_check *check;
+	struct class_results *results;
+	struct semester *term;
+	json_t *local;
+	uint64_t own;   /* the run's labs */
+	json_t *visited; /* sets of labs, as keys */
+};
+
+/* The set for "a,b", which may be followed by a space. Empty if the term lacks one of them. */
+static uint64_t parse_labs(struct semester *t, const char *list)
+{
+	char *rest = arena_printf(&t->arena, "%.*s", (int)strcspn(list, " "), list);
+	uint64_t labs = 0;
+	for (const char *name; (name = strsep(&rest, ","));) {
+		size_t lab = semester_lab_named(t, name);
+		if (lab == t->labs_n)
+			return 0;
+		labs |= LAB_BIT(lab);
+	}
+	return labs;
+}
+
+/* Labs that came in one download are one assignment on the platform. */
+static uint64_t graded_together(const struct semester *t, size_t lab)
+{
+	const json_t *entry, *run = NULL;
+	uint64_t labs = LAB_BIT(lab);
+	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
+		if (strcmp(json_text(entry, "lab"), t->lab[lab].name) == 0)
+			run = json_get(entry, "run");
+	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+		size_t other = json_equal(json_get(entry, "run"), run) ? semester_lab_named(t, json_text(entry, "lab")) : lab;
+		labs |= other < t->labs_n ? LAB_BIT(other) : 0;
+	}
+	return labs;
+}
+
+/* The --assignment that these labs were last exported with; or NULL. */
+static const char *title_of(const struct recall *r, uint64_t labs)
+{
+	const char *list;
+	json_t *options;
+	json_object_foreach(json_get(json_get(r->local, "options"), "by_labs"), list, options)
+		if (parse_labs(r->term, list) == labs)
+			return json_get_string(options, "assignment", NULL);
+	return NULL;
+}
+
+/* Returns the names, with commas. */
+static const char *name_labs(struct semester *t, uint64_t labs)
+{
+	json_t *named = semester_own(t, json_object());
+	const char *list = "";
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		t->lab[lab].named = labs & LAB_BIT(lab);
+		if (t->lab[lab].named) {
+			json_object_set_new(named, t->lab[lab].name, json_true());
+			list = arena_printf(&t->arena, "%s%s%s", list, *list ? "," : "", t->lab[lab].name);
+		}
+	}
+	t->named = named;
+	return list;
+}
+
+/* False if the student already has this hold, or needs no score. */
+static bool note_hold(struct semester *t, const struct score_hold *h)
+{
+	struct student_lab *s = &t->student[h->student].lab[h->lab];
+	if (!s->scored || s->excuse || (s->hold_codes && word_in(h->code, s->hold_codes)))
+		return false;
+	s->hold_codes = arena_printf(&t->arena, "%s%s%s", s->hold_codes ? s->hold_codes : "", s->hold_codes ? " " : "",
+		h->code);
+	s->hold_reason = arena_printf(&t->arena, "%s", h->reason);
+	return true;
+}
+
+/* An export of several labs must not include a score that is held back from the export of one. */
+static void withhold(struct recall *r, size_t student, const char *reason)
+{
+	const char *name = r->results->row_name[student];
+	for (struct student_result *row = r->results->student; row < r->results->student + r->results->n; row++)
+		if (row->who == name)
+			row->held = arena_printf(&r->results->arena, "%s", reason);
+}
+
+static void report(struct recall *r, const struct export_check *other, uint64_t labs, const char *list)
+{
+	struct arena *a = &r->results->arena;
+	struct export_finding f = { .effect = "Still held" };
+	bool is_part = (labs & r->own) == labs;
+	for (const struct score_hold *h = other->hold; h && h < other->hold + other->holds_n; h++) {
+		bool is_own = r->own & LAB_BIT(h->lab);
+		if ((is_own && !is_part) || !note_hold(r->term, h))
+			continue;
+		if (is_own)
+			withhold(r, h->student, h->reason);
+		f.fails |= is_own || (r->check->is_merge && strcmp(h->code, MERGE_CONFLICT) == 0);
+		file_list_add(a, &f.students,
+			arena_printf(a, "%s (%s)", semester_student_label(r->term, &r->term->student[h->student]), h->code));
+	}
+	if (!f.students.n)
+		return;
+	f.problem = arena_printf(a, "%s: some scores are not final", list);
+	file_list_add(a, &f.repairs, arena_printf(a, "To see how to settle them: dlab grade --labs %s --out %s", list,
+		r->check->out));
+	export_check_add_finding(r->check, a, f);
+}
+
+/* Finds what a run without files would hold back, if it were about these labs. */
+static int check_export(struct recall *r, uint64_t labs, struct err *e)
+{
+	struct semester *t = r->term;
+	const char *key = arena_printf(&t->arena, "%llx", (unsigned long long)labs);
+	if (!labs || json_get(r->visited, key))
+		return 0;
+	json_object_set_new(r->visited, key, json_true());
+	const char *list = name_labs(t, labs);
+	struct export_check other = { .out = r->check->out, .codes = (const char *[]){ NULL }, .title = title_of(r, labs) };
+	struct class_results rows;
+	class_results_read_scores(&rows, t);
+	int rc = export_check_run(&other, &rows, e);
+	if (rc == 0)
+		report(r, &other, labs, list);
+	class_results_done(&rows);
+	return rc;
+}
+
+static int check_other_exports(struct recall *r, struct err *e)
+{
+	static const char prefix[] = FACT_HELD "--labs ";
+	const struct push_plan *push = r->check->push;
+	bool knows_own = !push || push_plan_is_usable(push); /* or else the run has not seen what Canvas showed before */
+	const char *key;
+	json_t *holds;
+	int rc = 0;
+	if (knows_own)
+		json_object_set_new(r->visited, arena_printf(&r->term->arena, "%llx", (unsigned long long)r->own), json_true());
+	for (size_t lab = 0; lab < r->term->labs_n && rc == 0; lab++)
+		rc = check_export(r, graded_together(r->term, lab), e);
+	json_object_foreach(r->local, key, holds)
+		if (rc == 0 && json_array_size(holds) && strncmp(key, prefix, strlen(prefix)) == 0)
+			rc = check_export(r, parse_labs(r->term, key + strlen(prefix)), e);
+	return rc;
+}
+
+int open_holds_find(struct export_check *check, struct class_results *results, struct err *e)
+{
+	struct semester *t = results->term;
+	if (export_check_run(check, results, e) != 0)
+		return -1;
+	for (size_t i = 0; i < check->holds_n; i++)
+		note_hold(t, &check->hold[i]);
+	if (t->untested || check->is_shard)
+		return 0;
+	struct recall r = { .check = check, .results = results, .term = t, .visited = semester_own(t, json_object()),
+		.local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e)) };
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		r.own |= t->lab[lab].named ? LAB_BIT(lab) : 0;
+	const json_t *named = t->named;
+	json_t *warnings = t->warnings;
+	t->warnings = semester_own(t, json_array());
+	int rc = r.local ? check_other_exports(&r, e) : -1;
+	name_labs(t, r.own);
+	t->named = named;
+	t->warnings = warnings;
+	return rc;
+}

@@ -1,0 +1,366 @@
+#include "decisions.h"
+
+#include <stdlib.h>
+
+#include "absences.h"
+#include "identity.h"
+
+#define ADDITIVE "adjustment"
+
+enum { TELLING_WORD_BYTES = 4 };
+
+bool item_is_additive(const char *item)
+{
+	return strcmp(item, ADDITIVE) == 0;
+}
+
+static const char *subject_of(struct semester *t, const char *item, const char *reason)
+{
+	return item_is_additive(item) ? arena_printf(&t->arena, ADDITIVE " %s", reason) : item;
+}
+
+static const char *hash_of(struct semester *t, const char *text)
+{
+	return arena_printf(&t->arena, "%016llx", (unsigned long long)hash_bytes(0, text, strlen(text)));
+}
+
+static json_t *decision_for(struct semester *t, const struct student_lab *s, const char *reason)
+{
+	return json_get(s->decisions, subject_of(t, ADDITIVE, reason));
+}
+
+static json_t *find_reason(const json_t *rows, const char *reason)
+{
+	json_t *row;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+		if (strcmp(json_text(row, "reason"), reason) == 0)
+			break;
+	return row;
+}
+
+/* --- applying --- */
+
+/* `row` may be NULL. With `sorted`, the order of the rows does not depend on that of the runs. */
+static void replace_row(struct semester *t, struct student_lab *s, const char *reason, json_t *row, bool sorted)
+{
+	json_t *rows = semester_own(t, json_array()), *other;
+	for (size_t i = 0; (other = json_array_get(json_get(s->adjustments, ADDITIVE), i)); i++) {
+		int order = strcmp(json_text(other, "reason"), reason);
+		if (row && sorted && order > 0) {
+			json_array_append(rows, row);
+			row = NULL;
+		}
+		if (order != 0)
+			json_array_append(rows, other);
+	}
+	json_array_append(rows, row);
+	json_object_set(s->adjustments, ADDITIVE, rows);
+	if (!json_array_size(rows))
+		json_object_del(s->adjustments, ADDITIVE);
+}
+
+void decision_drop(struct semester *t, struct student_lab *s, const char *reason)
+{
+	replace_row(t, s, reason, NULL, false);
+}
+
+static void apply_additive(struct semester *t, struct student_lab *s, json_t *fact)
+{
+	const char *reason = json_text(fact, "subject");
+	replace_row(t, s, reason, json_array_get(json_get(fact, "rows"), 0), json_get(fact, "file"));
+	json_object_set_nocheck(s->decisions, subject_of(t, ADDITIVE, reason), fact);
+}
+
+static bool is_of_old_format(const json_t *decision)
+{
+	return json_get(decision, "subject") && !json_get(decision, "file");
+}
+
+static void apply_old_format(struct semester *t, struct student_lab *s, const json_t *fact)
+{
+	const json_t *rows = json_get(fact, "rows");
+	const char *subject;
+	json_t *decision;
+	void *next;
+	json_object_foreach_safe(s->decisions, next, subject, decision)
+		if (is_of_old_format(decision)) {
+			decision_drop(t, s, json_text(decision, "subject"));
+			json_object_del(s->decisions, subject);
+		}
+	for (size_t i = 0; i == 0 || i < json_array_size(rows); i++) {
+		json_t *row = json_array_get(rows, i);
+		apply_additive(t, s, semester_own(t, json_pack("{s:s, s:s, s:[O*]}", "item", ADDITIVE,
+			"subject", json_text(row ? row : fact, "reason"), "rows", row)));
+	}
+}
+
+void decision_apply(struct semester *t, struct student_lab *s, json_t *fact)
+{
+	const char *item = json_text(fact, "item");
+	json_t *rows = json_get(fact, "rows");
+	if (!s->decisions) {
+		s->decisions = semester_own(t, json_object());
+		s->adjustments = semester_own(t, json_object());
+		s->withdrawals = semester_own(t, json_object());
+	}
+	if (!json_array_size(rows))
+		json_object_set(s->withdrawals, item, json_get(fact, "reason"));
+	if (item_is_additive(item)) {
+		if (json_get(fact, "subject"))
+			apply_additive(t, s, fact);
+		else
+			apply_old_format(t, s, fact);
+		return;
+	}
+	json_object_set(s->decisions, item, fact);
+	if (json_array_size(rows))
+		json_object_set(s->adjustments, item, rows);
+	else
+		json_object_del(s->adjustments, item);
+}
+
+/* In the old format, a teammate's own rows replaced those of the group. */
+void decisions_share(struct semester *t, const struct student_lab *from, struct student_lab *teammate)
+{
+	const json_t *row;
+	const char *subject;
+	json_t *own;
+	bool has_old_format = false;
+	json_object_foreach(teammate->decisions, subject, own)
+		has_old_format |= is_of_old_format(own) && !is_missing_zero(json_array_get(json_get(own, "rows"), 0));
+	for (size_t i = 0; (row = json_array_get(json_get(from->adjustments, ADDITIVE), i)); i++) {
+		const char *reason = json_text(row, "reason");
+		json_t *decision = decision_for(t, from, reason);
+		bool is_replaced = decision_for(t, teammate, reason) || (has_old_format && is_of_old_format(decision));
+		if (!is_replaced && !is_missing_zero(row))
+			decision_apply(t, teammate, decision);
+	}
+}
+
+void decisions_each_rewording(struct semester *t, const struct student_lab *s,
+	void (*found)(void *ctx, const char *old, const char *new), void *ctx)
+{
+	const json_t *rows = json_get(s->adjustments, ADDITIVE), *row, *old;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
+		const json_t *rewords = json_get(decision_for(t, s, json_text(row, "reason")), "rewords");
+		for (size_t k = 0; (old = json_array_get(rewords, k)); k++)
+			if (find_reason(rows, json_text(old, "reason")))
+				found(ctx, json_text(old, "reason"), json_text(row, "reason"));
+	}
+}
+
+/* --- storing --- */
+
+struct file {
+	struct semester *term;
+	const char *path, *id;
+	json_t *stored;    /* the facts before this run */
+	json_t *given;     /* maps group_id to what the file said when it was last passed */
+	json_t *originals; /* the ids of the files that it repeats a row of, as keys */
+};
+
+/* The file's rows about one lab, item and student. */
+struct group {
+	const struct file *file;
+	const char *key, *lab, *item, *label;
+	json_t *about;                /* {lab, item, person, rows} */
+	const json_t *given;          /* maps the hash of each reason to that of its row; or NULL */
+	const struct student_lab *in; /* NULL for everyone */
+};
+
+/* Unlike a fact's key, it is the same after a roster has completed the student's name. */
+static const char *group_id(struct semester *t, const json_t *about)
+{
+	json_t *person = json_get(about, "person");
+	return arena_printf(&t->arena, "%s %s %zu", json_text(about, "lab"), json_text(about, "item"),
+		person ? person_index_find(&t->index, person) : t->students_n);
+}
+
+static struct group group_of(const struct file *f, const char *key, json_t *about)
+{
+	struct semester *t = f->term;
+	struct group g = { .file = f, .key = key, .lab = json_text(about, "lab"), .item = json_text(about, "item"),
+		.label = "everyone", .about = about, .given = json_get(f->given, group_id(t, about)) };
+	if (json_get(about, "student")) {
+		const struct student *s = &t->student[json_get_int(about, "student", 0)];
+		g.label = semester_student_label(t, s);
+		g.in = &s->lab[semester_lab_named(t, g.lab)];
+	}
+	return g;
+}
+
+static json_t *current_decision(const struct group *g, const char *reason)
+{
+	return g->in ? json_get(g->in->decisions, subject_of(g->file->term, g->item, reason)) :
+		json_get(g->file->stored, g->key);
+}
+
+static const json_t *counting_rows(const struct group *g)
+{
+	return g->in && item_is_additive(g->item) ? json_get(g->in->adjustments, ADDITIVE) : NULL;
+}
+
+static const char *row_hash(const struct group *g, const json_t *row)
+{
+	return hash_of(g->file->term, ledger_json_text(&g->file->term->arena, row));
+}
+
+/* The hash of the row that had this reason when the file was last passed; or "". */
+static const char *former_row(const struct group *g, const json_t *row)
+{
+	return json_text(g->given, hash_of(g->file->term, json_text(row, "reason")));
+}
+
+/* A row that counts, and that the file does not mention. */
+static bool is_unlisted(const struct group *g, const json_t *row)
+{
+	return !find_reason(json_get(g->about, "rows"), json_text(row, "reason")) && !is_missing_zero(row);
+}
+
+static bool shares_word(const char *text, const char *other)
+{
+	char *words = xstrdup(text), *rest = words;
+	bool found = false;
+	for (const char *word; !found && (word = strsep(&rest, " ,.:;()"));)
+		found = strlen(word) >= TELLING_WORD_BYTES && strcasestr(other, word);
+	free(words);
+	return found;
+}
+
+/* The old row came from this file, from one that this is an edited copy of, or from an unknown one. Or it looks the
+ * same. */
+static bool could_reword(const struct group *g, const json_t *row, const json_t *old)
+{
+	const char *reason = json_text(old, "reason"), *file = json_text(current_decision(g, reason), "file");
+	bool looks_same = json_equal(json_get(row, "points"), json_get(old, "points")) &&
+		shares_word(reason, json_text(row, "reason"));
+	return *former_row(g, old) || !*file || json_get(g->file->originals, file) || looks_same;
+}
+
+/* Owned. */
+static json_t *find_reworded(const struct group *g, const json_t *row)
+{
+	const json_t *current = current_decision(g, json_text(row, "reason")), *old;
+	bool is_new = !json_array_size(json_get(current, "rows"));
+	json_t *found = json_array();
+	for (size_t i = 0; !is_missing_zero(row) && (old = json_array_get(counting_rows(g), i)); i++) {
+		bool was_found = find_reason(json_get(current, "rewords"), json_text(old, "reason"));
+		if (is_unlisted(g, old) && (is_new ? could_reword(g, row, old) : was_found))
+			json_array_append_new(found, json_pack("{s:O}", "reason", json_get(old, "reason")));
+	}
+	return found;
+}
+
+/* For a withdrawal whose reason is not that of a row. Leaves `subject` NULL if there is nothing to withdraw. */
+static int find_only_row(const struct group *g, const char **subject, struct err *e)
+{
+	const json_t *rows = counting_rows(g), *row;
+	*subject = NULL;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
+		if (!is_unlisted(g, row) && !(is_missing_zero(row) && json_array_size(rows) == 1))
+			continue;
+		if (*subject)
+			return err_set(e, "%s has several adjustments in %s, such as \"%s\" and \"%s\"; to withdraw one, give its "
+				"reason", g->label, g->lab, *subject, json_text(row, "reason"));
+		*subject = json_text(row, "reason");
+	}
+	if (!*subject)
+		warning_add(g->file->term->warnings, "%s: %s has no adjustment to withdraw", g->lab, g->label);
+	return 0;
+}
+
+static json_t *new_fact(const struct group *g, const char *file)
+{
+	return json_pack("{s:s, s:s, s:O*, s:s}", "lab", g->lab, "item", g->item, "person", json_get(g->about, "person"),
+		"file", file);
+}
+
+static int store_row(const struct group *g, json_t *row, struct err *e)
+{
+	struct semester *t = g->file->term;
+	const char *subject = json_text(row, "reason"), *key = g->key;
+	bool is_withdrawal = json_get(row, "withdrawn"), is_repeat = strcmp(former_row(g, row), row_hash(g, row)) == 0;
+	if (is_withdrawal && item_is_additive(g->item) && !current_decision(g, subject)) {
+		int rc = is_repeat ? 0 : find_only_row(g, &subject, e);
+		if (rc != 0 || is_repeat || !subject)
+			return rc;
+	}
+	const json_t *current = current_decision(g, subject);
+	json_t *rows = semester_own(t, json_pack("[O*]", is_withdrawal ? NULL : row));
+	if (is_repeat && current && !json_equal(rows, json_get(current, "rows"))) {
+		warning_add(t->warnings, "%s: skipped the %s of %s (%s) in %s, because another file has changed it since. To "
+			"restore it, pass that row in a new file", g->lab, g->item, g->label, subject, g->file->path);
+		return 0;
+	}
+	json_t *fact = new_fact(g, is_repeat ? json_get_string(current, "file", g->file->id) : g->file->id);
+	json_object_set(fact, "reason", json_get(row, "reason"));
+	json_object_set(fact, "rows", rows);
+	if (item_is_additive(g->item)) {
+		json_object_set_new(fact, "subject", json_string_nocheck(subject));
+		json_object_set_new(fact, "rewords", is_withdrawal ? NULL : find_reworded(g, row));
+		key = arena_printf(&t->arena, "%s for %s", key, hash_of(t, subject));
+	}
+	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
+}
+
+static int store_group(const struct group *g, struct err *e)
+{
+	struct semester *t = g->file->term;
+	json_t *given = semester_own(t, json_object()), *row;
+	bool adds_reason = false;
+	for (size_t i = 0; (row = json_array_get(json_get(g->about, "rows"), i)); i++) {
+		if (store_row(g, row, e) != 0)
+			return -1;
+		json_object_set_new(given, hash_of(t, json_text(row, "reason")), json_string(row_hash(g, row)));
+		adds_reason |= !*former_row(g, row);
+	}
+	for (size_t i = 0; !adds_reason && (row = json_array_get(counting_rows(g), i)); i++)
+		if (is_unlisted(g, row) && *former_row(g, row))
+			warning_add(t->warnings, "%s: the adjustment \"%s\" of %s is no longer in %s, but still counts. To cancel "
+				"it, set its points to \"withdrawn\"", g->lab, json_text(row, "reason"), g->label, g->file->path);
+	json_t *fact = new_fact(g, g->file->id);
+	json_object_set(fact, "given", given);
+	const char *key = arena_printf(&t->arena, "%s in %s", g->key, g->file->id);
+	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
+}
+
+static void find_history(const struct file *f, json_t *groups)
+{
+	const char *key;
+	json_t *value, *row;
+	json_object_foreach(f->stored, key, value)
+		if (json_get(value, "given") && strcmp(json_text(value, "file"), f->id) == 0)
+			json_object_set(f->given, group_id(f->term, value), json_get(value, "given"));
+	json_object_foreach(groups, key, value) {
+		const struct group g = group_of(f, key, value);
+		for (size_t i = 0; (row = json_array_get(json_get(value, "rows"), i)); i++) {
+			const json_t *current = current_decision(&g, json_text(row, "reason"));
+			const char *file = json_text(current, "file");
+			if (json_equal(row, json_array_get(json_get(current, "rows"), 0)) && strcmp(file, f->id) != 0)
+				json_object_set_new(f->originals, file, json_true());
+		}
+	}
+}
+
+/* A file's id is a hash of its path, which could name a student. */
+int decisions_store(struct semester *t, json_t *groups, const char *path, struct err *e)
+{
+	if (!json_object_size(groups))
+		return 0;
+	char *absolute = realpath(path, NULL);
+	const struct file f = { .term = t, .path = path, .id = hash_of(t, absolute ? absolute : path),
+		.stored = semester_own(t, ledger_facts(&t->ledger, FACT_DECISION, e)),
+		.given = semester_own(t, json_object()), .originals = semester_own(t, json_object()) };
+	const char *key;
+	json_t *about;
+	free(absolute);
+	if (!f.stored)
+		return -1;
+	find_history(&f, groups);
+	json_object_foreach(groups, key, about) {
+		const struct group g = group_of(&f, key, about);
+		if (store_group(&g, e) != 0)
+			return -1;
+	}
+	return gradebook_require_format(t->ledger.book, GRADEBOOK_WITH_DECISIONS, e);
+}

@@ -1,0 +1,35 @@
+/* decisions.h - nothing that a person has entered is silently replaced.
+ *
+ * Each row of an adjustments file decides one subject for a student in a lab. The subject is the row's item, and for
+ * an addition or deduction also its reason. Every subject has its own fact, so different subjects add up across files,
+ * runs and merges, and only a later row about the same subject replaces a decision.
+ *
+ *     a decision     {lab, item, person, reason, rows, file}; `rows` is empty if it was withdrawn. An addition or
+ *                    deduction also has `subject`, its reason, and in `rewords` the rows that it may replace
+ *     a file's rows  {lab, item, person, file, given}: what the file said about the item when it was last passed
+ *
+ * Formats up to 6 have one fact without a `file` for all of a student's additions and deductions. It replaces the
+ * previous fact of that kind. */
+#ifndef DLAB_DECISIONS_H
+#define DLAB_DECISIONS_H
+
+#include "semester.h"
+
+#define FACT_DECISION "adjustments"
+
+/* Whether rows of this item add up. */
+bool item_is_additive(const char *item);
+/* Stores a file's rows. `groups` maps the key of a lab, item and student to {lab, item, person, rows}, and has no
+ * person for everyone. Each row is as in adjustments.h, or {reason, withdrawn}. */
+int decisions_store(struct semester *, json_t *groups, const char *path, struct err *);
+/* Applies a decision to a student. Later calls override earlier ones. */
+void decision_apply(struct semester *, struct student_lab *, json_t *fact);
+/* Applies the additions and deductions of `from` whose subjects the teammate has no decision about. */
+void decisions_share(struct semester *, const struct student_lab *from, struct student_lab *teammate);
+/* Takes out the addition or deduction with this reason. */
+void decision_drop(struct semester *, struct student_lab *, const char *reason);
+/* Calls `found` for each pair of reasons that both count, although the new one may only reword the old one. */
+void decisions_each_rewording(struct semester *, const struct student_lab *,
+	void (*found)(void *ctx, const char *old, const char *new), void *ctx);
+
+#endif

@@ -1,0 +1,74 @@
+#include "disputes.h"
+
+#include <stdio.h>
+
+#include "semester_attempts.h"
+
+/* The attempt that counts, and its lateness. No subject of a decision has this name. */
+#define WORK " work"
+
+/* Hashed, because a reason can name a student. */
+static const char *hash_of(struct semester *t, const char *text)
+{
+	return arena_printf(&t->arena, "%016llx", (unsigned long long)hash_bytes(0, text, strlen(text)));
+}
+
+static void add_fingerprint(struct semester *t, json_t *all, const char *subject, json_t *values)
+{
+	json_object_set_new(all, hash_of(t, subject), json_string(hash_of(t, ledger_json_text(&t->arena, values))));
+	json_decref(values);
+}
+
+/* With `by_file`, the same value counts as a change if another file gives it. The term owns the result. */
+static json_t *fingerprints(struct semester *t, const struct student_lab *s, bool by_file)
+{
+	json_t *all = semester_own(t, json_object()), *decision;
+	const char *subject;
+	json_object_foreach(s->decisions, subject, decision)
+		add_fingerprint(t, all, subject,
+			json_pack("[O, O*]", json_get(decision, "rows"), by_file ? json_get(decision, "file") : NULL));
+	add_fingerprint(t, all, WORK, json_pack("[s, s]", s->counted ? attempt_id(s->counted) : "",
+		json_text(s->late, "summary")));
+	return all;
+}
+
+json_t *dispute_state(struct semester *t, const struct student_lab *counts, const struct student_lab *other)
+{
+	json_t *ours = fingerprints(t, counts, false), *theirs = fingerprints(t, other, false), *value;
+	json_t *exact = fingerprints(t, counts, true), *state = json_object();
+	const char *subject, *work = hash_of(t, WORK);
+	json_object_foreach(ours, subject, value)
+		if (!json_equal(value, json_get(theirs, subject)) && strcmp(subject, work) != 0)
+			json_object_set(state, subject, json_get(exact, subject));
+	bool same_attempt = counts->counted && other->counted &&
+		strcmp(attempt_id(counts->counted), attempt_id(other->counted)) == 0;
+	bool other_time = same_attempt && counts->counted->submitted.value != other->counted->submitted.value;
+	if (other_time || !json_object_size(state))
+		json_object_set(state, work, json_get(exact, work));
+	return state;
+}
+
+bool dispute_is_open(struct semester *t, const struct student_lab *s, json_t *state)
+{
+	const json_t *now = fingerprints(t, s, true);
+	const char *subject;
+	json_t *value;
+	json_object_foreach(state, subject, value)
+		if (json_equal(value, json_get(now, subject)))
+			return true;
+	return false;
+}
+
+int disputes_store(const struct ledger *l, json_t *disputes, struct err *e)
+{
+	const char *subject;
+	json_t *fact;
+	int n = 0;
+	json_object_foreach(disputes, subject, fact) {
+		char key[sizeof l->run + 16];
+		snprintf(key, sizeof key, "%s %d", l->run, ++n);
+		if (ledger_put_fact(l, FACT_DISPUTE, key, json_incref(fact), e) != 0)
+			return -1;
+	}
+	return n ? gradebook_require_format(l->book, GRADEBOOK_WITH_DECISIONS, e) : 0;
+}

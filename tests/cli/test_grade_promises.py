@@ -1,0 +1,165 @@
+"""Nothing that a person entered is silently replaced, and a held score never looks final."""
+import json
+import shutil
+
+from harness import main
+from term_fixtures import BROKEN, GOOD, POLICY, TermTest, course, export
+from test_grade_holds import HoldTest, codes
+
+ONE, TWO = (("--course", "course", "--labs", name) for name in ("one", "two"))
+
+
+class PromiseTest(TermTest):
+    options = ()
+
+    def setUp(self):
+        super().setUp()
+        self.use_past_due_dates()
+        self.put({**course(one="manual: report 5"), "class": {"a": GOOD, "b": BROKEN}})
+        self.dlab("class", *ONE)
+
+    def adjust(self, file, *rows, out="grades", status=0):
+        """Each row is "student,item,points,reason". Without rows, the file is passed as it is."""
+        if rows:
+            self.put({file: "\n".join(["student,item,points,reason", *rows, ""])})
+        return self.dlab(*ONE, "--adjust", file, "--out", out, status=status)
+
+    def score(self):
+        return self.term("one")["a"]
+
+
+class Adjustments(PromiseTest):
+    def test_reasons_add_up_and_old_files_change_nothing(self):
+        self.adjust("penalty.csv", "a,,-5,banned library")
+        self.assertRegex(self.adjust("bonus.csv", "a,,2,found a mistake"), r"5 to 7: adjustment \+2 \([a-z ]*\)\n")
+        self.assertIn("-3 (banned library) replaces adjustment -5", self.adjust("appeal.csv", "a,,-3,banned library"))
+        self.assertIn("skipped the adjustment of a", self.adjust("penalty.csv"))
+        self.assertEqual(self.score(), "9")
+        self.adjust("penalty.csv", "a,,-4,banned library")
+        self.assertEqual(self.score(), "8")
+        self.dlab("--undo", "2")
+        self.assertEqual(self.score(), "8")
+
+    def test_an_old_marking_sheet_keeps_a_later_correction(self):
+        self.adjust("marks.csv", "a,report,2,", "b,report,1,", "everyone,one/one,full,unfair")
+        self.adjust("appeal.csv", "a,report,4,", "everyone,one/one,withdrawn,")
+        self.adjust("marks.csv", "a,report,2,", "b,report,3,", "everyone,one/one,full,unfair")
+        self.assertEqual(self.term("one"), {"a": "14", "b": "3"})
+        self.dlab(*ONE, "--forget", "adjustments", "--adjust", "marks.csv")
+        self.assertEqual(self.term("one"), {"a": "12", "b": "13"})
+
+    def test_withdrawn_cancels_one_row(self):
+        self.adjust("both.csv", "a,,-5,copied", "a,,-1,style")
+        self.assertIn("give its reason", self.adjust("1.csv", "a,,withdrawn,appeal", status=2))
+        for file in "2.csv", "3.csv":
+            self.adjust(file, "a,,withdrawn,style")
+            self.assertEqual(self.score(), "5")
+        self.adjust("1.csv")
+        self.adjust("bonus.csv", "a,,2,extra task")
+        for file in "1.csv", "both.csv":
+            self.assertIn("No score changed", self.adjust(file))
+        self.assertEqual(self.score(), "12")
+
+    def test_a_deleted_row_still_counts(self):
+        self.adjust("both.csv", "a,,-5,copied", "a,,-1,style")
+        self.assertIn('"style" of a is no longer in both.csv', self.adjust("both.csv", "a,,-5,copied"))
+        self.assertEqual(self.score(), "4")
+
+    def test_a_new_reason_in_place_of_an_old_one(self):
+        self.adjust("first.csv", "a,,-5,banned library", "b,,1,effort")
+        shutil.copytree(self.folder / "grades", self.folder / "before")
+        for file, rows, answer, score in (
+                ("first.csv", ["a,,-4,used numpy"], ["a,,withdrawn,banned library"], "6"),
+                ("copy.csv", ["a,,-4,used numpy", "b,,1,effort"], ["a,,-5,banned library", "a,,-4,used numpy"], "1"),
+                ("other.csv", ["a,,-5,Banned Library!"], None, "0")):
+            shutil.rmtree(self.folder / "grades")
+            shutil.copytree(self.folder / "before", self.folder / "grades")
+            for _ in range(2):
+                self.assertEqual(codes(self.adjust(file, *rows, status=3)), {"new-reason"})
+                self.assertEqual(self.term("one"), {"a": "held", "b": "1"})
+            if answer:
+                self.adjust("answer.csv", *answer)
+            else:
+                self.dlab(*ONE, "--confirm", "new-reason:a")
+            self.adjust(file)
+            self.assertEqual(self.score(), score)
+
+    def test_the_zero_for_missing_work_is_one_row_among_others(self):
+        self.put({"roster.csv": "Username\na\nb\nc\n", "late/c": GOOD, "times.csv": "student,days\nc,1\n"})
+        self.dlab(*ONE, "--roster", "roster.csv")
+        self.adjust("grades/missing.csv")
+        self.adjust("bonus.csv", "c,,2,a good question")
+        self.assertEqual(self.term("one")["c"], "2")
+        self.dlab("late", *ONE, "--times", "times.csv")
+        self.assertEqual(self.term("one")["c"], "11")
+        self.assertNotIn("not submitted when", self.output("students/c/index.html"))
+
+    def test_an_adjustment_that_an_earlier_format_replaced(self):
+        for number, (points, reason) in enumerate([(-5, "copied"), (2, "extra task")], 2):
+            fact = {"lab": "one", "item": "adjustment", "person": {"folder": "a"}, "reason": reason,
+                    "rows": [{"reason": reason, "points": float(points)}]}
+            inputs = json.dumps({"facts": [{"kind": "adjustments", "key": "one adjustment a", "value": fact}]})
+            self.query("grades", f"INSERT INTO runs SELECT 'old{number}', {number}, max(recorded) + 1e-8, '', '', "
+                                 f"'{inputs}', NULL, NULL FROM runs")
+        self.adjust("other.csv", "b,,1,effort")
+        self.dlab("--undo", "4")  # which replays all runs
+        self.assertEqual(self.score(), "12")
+        self.assertEqual(codes(self.adjust("penalty.csv", "a,,-5,copied", status=3)), {"new-reason"})
+        self.adjust("penalty.csv", "a,,withdrawn,copied", "a,,3,extra task")
+        self.assertEqual(self.score(), "13")
+
+
+class Conflicts(PromiseTest):
+    def test_a_conflict_stays_until_it_is_resolved(self):
+        shutil.copytree(self.folder / "grades", self.folder / "copy")
+        self.adjust("theirs.csv", "a,,-5,copied", "a,report,1,", "b,report,2,", "b,,1,effort", out="copy")
+        self.adjust("ours.csv", "a,,-3,copied", "a,report,4,", "b,report,2,", "b,,2,extra task")
+        self.assertEqual(codes(self.dlab("--merge", "copy", *ONE, status=3)), {"merge-conflict"})
+        for file, *rows in ["ours.csv"], ["theirs.csv"], ["bonus.csv", "a,,1,effort"], ["1.csv", "a,report,4,"]:
+            self.adjust(file, *rows, status=3)
+            self.assertEqual(self.term("one"), {"a": "held", "b": "5"})
+        self.adjust("2.csv", "a,,-5,copied")
+        self.assertEqual(self.score(), "10")
+        self.dlab("--undo", "9", status=3)
+        self.dlab(*ONE, "--confirm", "merge-conflict")
+        self.assertEqual(self.score(), "12")
+
+
+class HeldScores(HoldTest):
+    def test_every_file_marks_a_postponed_hold(self):
+        self.use_past_due_dates()
+        self.put({**course(POLICY + "slip days: 2\n"), "first/a": GOOD, "first/b": BROKEN, "later/b": GOOD,
+                  "second": {"a": BROKEN, "b": {**GOOD, "notes.txt": ""}}})
+        self.dlab("first", *ONE)
+        self.dlab("later", *ONE, status=3)
+        self.assertRegex(self.dlab("second", *TWO), r"one: .*\n  Still held: b \(changed-after-deadline\)")
+        self.assertEqual(self.table("grades.csv"), [
+            ["submission", "one", "two", "total", "of", "held"], ["a", "10", "0", "10", "20", ""],
+            ["b", "", "10", "", "20", "one 10 (changed-after-deadline)"]])
+        self.assertEqual([self.term(column)["b"] for column in ("one", "two", "total", "percent")],
+                         ["held", "10", "", ""])
+        self.assertEqual(self.output("index.html").count("(held)"), 3)
+        for file in "index.html", "results.json":
+            self.assertEqual(["Provisional" in self.output(f"students/{name}/{file}") for name in "ab"], [False, True])
+        self.put({"times.csv": "student,days\nb,1\n"})
+        self.dlab(*TWO, "--times", "times.csv", status=3)  # the slip days left are unknown too
+        self.assertEqual(self.term("two")["b"], "held")
+        self.assertNotIn("held", self.dlab(*ONE, "--confirm", "changed-after-deadline"))
+        self.assertEqual(self.term("total"), {"a": "10", "b": "20"})
+
+    def test_a_hold_from_canvas_reaches_a_total(self):
+        canvas = self.open([101, 102])
+        self.hand_in(101, 102)
+        self.download("--times", canvas.url)
+        canvas.set_score(101, 7)
+        self.push(status=3)
+        self.put({"second": export("two", ("s101", 0, GOOD), ("s102", 0, GOOD),
+                                   numbers={"s101": "2027101", "s102": "2027102"})})
+        self.assertIn("(entered-in-canvas)", self.dlab("second", *TWO))
+        self.dlab("--labs", "one,two", "--assignment", "Labs", status=3)
+        self.assertEqual(self.imported(), {102: 10})
+        self.assertEqual(sorted(self.term("one").values()), ["0", "held"])
+
+
+if __name__ == "__main__":
+    main()
