@@ -39,9 +39,11 @@ int shared_folder_make_private(const char *path, struct err *e)
 }
 
 /* Its own inode number in the name proves that dlab set the folder aside. */
-static const char *name_when_left(struct arena *a, const char *scratch, const struct stat *st)
+bool shared_folder_is_left_scratch(const char *path)
 {
-	return arena_printf(a, "%s.left.%llu", scratch, (unsigned long long)st->st_ino);
+	struct stat st;
+	const char *suffix = strstr(path_name(path), ".left.");
+	return suffix && lstat(path, &st) == 0 && strtoull(suffix + strlen(".left."), NULL, 10) == st.st_ino;
 }
 
 /* Working copies keep the permissions that a submission gave them, so only their owner may be able to delete them. */
@@ -51,13 +53,11 @@ void shared_folder_claim_scratch(const char *scratch)
 	struct stat st;
 	arena_init(&a);
 	if (lstat(scratch, &st) == 0 && st.st_uid != geteuid())
-		rename(scratch, name_when_left(&a, scratch, &st));
+		rename(scratch, arena_printf(&a, "%s.left.%llu", scratch, (unsigned long long)st.st_ino));
 	const char *folder = path_parent(&a, scratch);
 	struct file_list entries = file_list_entries(&a, folder);
-	for (size_t i = 0; i < entries.n; i++) {
-		const char *path = path_join(&a, folder, entries.path[i]);
-		if (lstat(path, &st) == 0 && strcmp(entries.path[i], path_name(name_when_left(&a, scratch, &st))) == 0)
-			tree_remove(path, &(struct err){ "" });
-	}
+	for (size_t i = 0; i < entries.n; i++)
+		if (shared_folder_is_left_scratch(path_join(&a, folder, entries.path[i])))
+			tree_remove(path_join(&a, folder, entries.path[i]), &(struct err){ "" });
 	arena_done(&a);
 }

@@ -10,5 +10,7 @@ void shared_folder_enter(const char *folder);
 int shared_folder_make_private(const char *path, struct err *);
 /* Moves away a scratch folder that another account left, and deletes those of this account that were moved. */
 void shared_folder_claim_scratch(const char *scratch);
+/* Whether that call set this folder aside, and could not remove it. */
+bool shared_folder_is_left_scratch(const char *path);
 
 #endif

@@ -12,6 +12,7 @@
 #include "semester_names.h"
 #include "semester_teams.h"
 #include "semester_update.h"
+#include "shared_folder.h"
 #include "student_traces.h"
 
 #define PEOPLE_LISTED \
@@ -362,11 +363,11 @@ static int remove_working_files(const struct removal *r, struct err *e)
 	struct file_list entries = file_list_entries(a, r->t->ledger.folder);
 	bool used_slurm = file_exists(path_join(a, r->t->ledger.folder, "part.sh"));
 	for (size_t i = 0; i < entries.n; i++) {
-		const char *name = entries.path[i];
+		const char *name = entries.path[i], *path = path_join(a, r->t->ledger.folder, name);
 		bool of_job = used_slurm && (strcmp(name, "part.sh") == 0 || fnmatch("part.[0-9]*", name, 0) == 0);
-		bool is_scratch = strcmp(name, "desk") == 0 || fnmatch("desk.left.[0-9]*", name, 0) == 0;
-		bool is_backup = strncmp(name, GRADEBOOK_BACKUP, strlen(GRADEBOOK_BACKUP)) == 0;
-		if ((of_job || is_scratch || is_backup) && tree_remove(path_join(a, r->t->ledger.folder, name), e) != 0)
+		bool is_scratch = strcmp(name, "desk") == 0 || shared_folder_is_left_scratch(path);
+		bool is_backup = fnmatch(GRADEBOOK_BACKUP "[0-9]*.db*", name, 0) == 0;
+		if ((of_job || is_scratch || is_backup) && tree_remove(path, e) != 0)
 			return -1;
 	}
 	return 0;
