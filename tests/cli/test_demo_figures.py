@@ -48,6 +48,16 @@ class Figures(Case):
                     self.check_figures(picture, caption)
                     self.check_marks(picture, bottleneck, behind)
 
+    def test_a_retry_storm_outlasts_its_trigger(self):
+        _, before, slowed, restored, drained, after = self.steps("retry-storm")
+        for picture, caption in before, after:
+            self.check_figures(picture, caption)
+        for picture, _ in slowed, restored:
+            self.assertRegex(picture, r" 0 requests/s +\d+ timeouts")
+        queues = [int(re.search(r"leader .*% +(\d+)", picture)[1]) for picture, _ in (slowed, restored, drained)]
+        self.assertGreater(queues[1], 2 * queues[0])
+        self.assertLess(queues[2], 5)
+
     def test_the_manual_shows_the_real_screen(self):
         manual = (ROOT / "stages/manual/dashboard.md").read_text(encoding="utf-8")
         command, excerpt = re.search(r"(?s)\$ dlab (demo slow-leader [^\n]*)\n\.\.\.\n(.*?)\n\.\.\.", manual).groups()
