@@ -36,7 +36,7 @@ struct fault_run {
 static size_t script_count(const struct bench_target *t)
 {
 	size_t n = 0;
-	while (t->faults.scripts[n].title)
+	while (t->faults.scripts && t->faults.scripts[n].title)
 		n++;
 	return n;
 }

@@ -52,9 +52,11 @@ void target_check_done(struct target_check *c)
 
 static int run_faults(struct target_check *c, const struct style *style, int jobs, struct err *e)
 {
+	size_t runs = target_faults_count(c->bench->plan->lab);
+	if (!runs)
+		return 0;
 	if (style) {
-		printf("\nThat is fast enough. Now it must survive %zu runs with faults under that load.\n",
-			target_faults_count(c->bench->plan->lab));
+		printf("\nThat is fast enough. Now it must survive %zu runs with faults under that load.\n", runs);
 		fflush(stdout);
 	}
 	if (target_faults_run(c->bench, jobs, &c->failed_run, e) != 0)
@@ -139,7 +141,7 @@ static void follow_tests(struct target_check *c, struct test_process *tests, con
 
 static void follow_tests_on_screen(struct target_check *c, struct test_process *tests, const struct style *style)
 {
-	printf("It does. The same code must also pass all tests of %s:\n", c->bench->plan->lab->id);
+	printf("\nThe same code must also pass all tests of %s:\n", c->bench->plan->lab->id);
 	fflush(stdout);
 	if (style->terminal)
 		status_line_begin(style->width, true);
