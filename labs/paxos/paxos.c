@@ -453,6 +453,8 @@ static void deliver_old_promises(struct play *p)
 	uint64_t since = trace_count(play_trace(p));
 	hold_messages(p, "prepare_ok", scene_all(p) & ~proposer, proposer);
 	propose(p, lane_first(proposer), REJECT_MS);
+	/* Its first ballot may be lower than one that the acceptors have promised. */
+	play_until(p, has_replied, &(struct awaited_reply){ since, scene_all(p) & ~proposer, "prepare_ok" }, DECIDE_MS / 4);
 	play_for(p, 30);
 	play_sometimes(p, message_since(p, since, EVENT_SEND, "prepare_ok", ~proposer, proposer),
 		"a proposer restarts while promises for it are in flight");
@@ -472,7 +474,34 @@ static bool narrow_accept(struct play *p, lane_set proposer, lane_set reached)
 	return sent;
 }
 
-/* The same in phase 2. An old vote and two new ones look like a majority of five. */
+static bool has_sent_prepare(struct play *p, void *before)
+{
+	return paxos_of(p)->prepares > *(const uint64_t *)before;
+}
+
+/* Two ballots of one proposer each get the vote of one other acceptor, which together look like a majority of five.
+ * The proposer then restarts, so that no value is chosen yet. */
+static void split_votes_between_ballots(struct play *p)
+{
+	lane_set proposer = play_some(p, scene_all(p), 1), first = play_some(p, scene_all(p) & ~proposer, 1);
+	lane_set second = play_some(p, scene_all(p) & ~proposer & ~first, 1);
+	play_latency(p, scene_all(p), scene_all(p), 10, 0, DIST_CONSTANT);
+	propose(p, lane_first(proposer), DECIDE_MS);
+	bool goes_on = narrow_accept(p, proposer, first) && paxos_of(p)->top_ballot <= INT32_MAX;
+	uint64_t prepares = paxos_of(p)->prepares;
+	int64_t higher = goes_on ? (paxos_of(p)->top_ballot / 100 + 1) * 100 : 0;
+	for (int node = 0; goes_on && node < play_nodes(p); node++)
+		goes_on = ask_acceptor(p, node, higher, NULL, REJECT_MS)->status == OP_OK;
+	if (goes_on)
+		play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = proposer, .to = scene_all(p) });
+	play_sometimes(p, goes_on && play_until(p, has_sent_prepare, &prepares, DECIDE_MS / 2) &&
+		narrow_accept(p, proposer, second), "a proposer gets one other vote in each of two ballots");
+	scene_restart(p, proposer);
+	play_for(p, 25); /* the partition drops the accepts that are still in flight */
+	play_heal(p);
+}
+
+/* As deliver_old_promises, but in phase 2. An old vote and two new ones look like a majority of five. */
 static void deliver_old_vote(struct play *p)
 {
 	lane_set proposer = PLAY_STATE(p, struct state)->proposer;
@@ -758,6 +787,11 @@ static void deliver_old_log_votes(struct play *p)
 	paxos_deliver_old_votes(paxos_of(p), p, leader(p));
 }
 
+static void outlive_log_votes(struct play *p)
+{
+	paxos_outlive_votes(paxos_of(p), p, leader(p));
+}
+
 static bool has_decree(struct play *p)
 {
 	return swarm_option(p, "decree");
@@ -853,6 +887,7 @@ static const struct test tests[] = {
 	{ .id = "duel-five", .title = "five concurrent proposers", .points = 7, .nodes = 5, PLAY(duel, play_duel) },
 	{ .id = "duel-crash", .title = "a proposer crashes in each phase", .points = 7, .nodes = 5, .part = &duel,
 		.check = check, .phases = PHASES(
+		{ "two-ballots", "a proposer gets too few votes in each of two ballots", .play = split_votes_between_ballots },
 		{ "old-promises", "a proposer restarts in phase 1, and gets its old promises",
 			.play = deliver_old_promises },
 		{ "old-vote", "it restarts in phase 2, and gets an old vote", .play = deliver_old_vote },
@@ -906,7 +941,9 @@ static const struct test tests[] = {
 		{ "no-retry", "the client of a replaced leader does not retry",
 			.script = "heal; for 300; write; a = leader; lose a; read; for 100; heal; hear; for 1200; read" },
 		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
-			.script = KV_OLD_ROUNDS("leader") }) },
+			.script = KV_OLD_ROUNDS("leader") },
+		{ "kept-votes", "a leader proposes the same slots in two ballots",
+			.script = "heal; for 300; write", .play = outlive_log_votes }) },
 
 	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .swarm = { .max_nodes = 5,
 		.variants = decree_storm }, .phases = PHASES(

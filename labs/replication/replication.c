@@ -173,7 +173,9 @@ static const struct test tests[] = {
 		{ "known-epoch", "a leader is rejected, then fenced, and restarts",
 			.script = "promote b; write b 1; for 500; fence-late b 3" },
 		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
-			.script = "promote b; write b 1; read b; for 500; pause-idle b" }) },
+			.script = "promote b; write b 1; read b; for 500; pause-idle b" },
+		{ "waiting", "a leader is replaced while a client waits for its write",
+			.script = "promote b; write b 1; for 500; depose b" }) },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
 		.needs = MAY_MISS, .play = repl_play_script, .phases = PHASES(
 		{ "path", "no node can send beyond its successor", .script = "shortcuts; 3 x (write n1 3; read n4)" },
@@ -200,7 +202,9 @@ static const struct test tests[] = {
 		.swarm = { STORM_BOUNDS, .variants = other_modes }, .phases = PHASES(
 		{ "faults", "concurrent failovers in mode sync, under random faults", .play = day_play },
 		{ "takeover", "the leader still serves, and two more failovers follow", .play = repl_fail_over_twice,
-			.slot = BEFORE_JUDGE }) },
+			.slot = BEFORE_JUDGE },
+		{ "kept-acks", "one of five nodes leads again, with a shorter log", .play = repl_lead_again,
+			.slot = BEFORE_JUDGE, .when = repl_has_five_nodes }) },
 	{ 0 },
 };
 

@@ -80,6 +80,8 @@ void repl_promote(struct play *p, lane_set at, int64_t unused);
 void repl_crash_in_first_write(struct play *p);
 void repl_play_script(struct play *p);
 void repl_fail_over_twice(struct play *p);
+bool repl_has_five_nodes(struct play *p);
+void repl_lead_again(struct play *p);
 
 /* --- replication_load.c; the first five are words of scripts --- */
 /* Mode async: this follower misses a write for over a minute. */

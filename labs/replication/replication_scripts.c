@@ -167,6 +167,21 @@ static void fence_after_rejection(struct play *p, lane_set leader, int64_t write
 	repl_read_at(p, successor, 0);
 }
 
+/* The client of an isolated leader is still waiting when that node learns that it has been replaced. */
+static void depose_during_write(struct play *p, lane_set leader, int64_t key)
+{
+	enum { PATIENCE_MS = 2000 };
+	lane_set successor = play_some(p, scene_all(p) & ~leader, 1);
+	scene_alone(p, leader);
+	const struct op *write = play_send_body(p, -1, lane_first(leader),
+		slice_of(repl_request_body(p, WRITE, key, SLICE_NONE)), PATIENCE_MS);
+	repl_promote(p, successor, 0);
+	play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = successor, .to = leader });
+	repl_demand_access(p, lane_first(successor), WRITE, key + 1);
+	play_wait(p, write);
+	play_heal(p);
+}
+
 /* Long before `tear`, so that two saves of one file can be separated there. */
 static void watch_saves(struct play *p, lane_set nodes, int64_t unused)
 {
@@ -276,7 +291,8 @@ static const struct scene_word words[] = {
 	{ .name = "repeat", .act = repl_repeat_write }, { .name = "late-acks", .act = acknowledge_late },
 	{ .name = "long-outage", .act = repl_miss_one_write }, { .name = "lose-acks", .act = lose_acknowledgements },
 	{ .name = "watch-saves", .act = watch_saves }, { .name = "lose-fence", .act = promote_after_loss },
-	{ .name = "fence-late", .act = fence_after_rejection }, { .name = "pause-idle", .act = pause_idle_leader }, { 0 },
+	{ .name = "fence-late", .act = fence_after_rejection }, { .name = "pause-idle", .act = pause_idle_leader },
+	{ .name = "depose", .act = depose_during_write }, { 0 },
 };
 
 void repl_play_script(struct play *p)
@@ -304,4 +320,19 @@ void repl_fail_over_twice(struct play *p)
 	leader = play_some(p, scene_here(p), 1);
 	repl_promote(p, leader, 0);
 	repl_read_at(p, leader, 0);
+}
+
+/* With fewer nodes, whatever a follower has acknowledged is committed, or the others are no majority. */
+bool repl_has_five_nodes(struct play *p)
+{
+	return play_nodes(p) == 5;
+}
+
+/* One follower acknowledges writes that the next leader discards. The first leader returns with a shorter log, and its
+ * next write reaches only one other follower. */
+void repl_lead_again(struct play *p)
+{
+	scene_play(p, "start all; a = 1 of all; b = 1 of all-a; c = 1 of all-ab; promote a; write a 1; for 300; "
+		"star a b; attempt a 12; alone a b; promote c; write c 1; alone b; promote a; write a 1; "
+		"star a c; attempt a 1; heal; read a", words);
 }
