@@ -296,6 +296,22 @@ static void outlive_acks(struct play *p, lane_set old, int64_t n)
 	play_calm(p);
 }
 
+/* The next primary misses two clients' writes to one key, and so executes both when it takes over. A third write tells
+ * the other backup that they are committed. */
+static void commit_together(struct play *p, lane_set old, int64_t n)
+{
+	enum { KEY = 4, WRITES = 3 };
+	(void)n;
+	scene_alone(p, next_primary(p));
+	for (int i = 0; i < WRITES; i++) {
+		struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
+		kv_need(p, c, kv_write(p, c, i < WRITES - 1 ? KEY : KEY + 1));
+	}
+	scene_alone(p, old);
+	kv_need_read(p, KEY);
+	play_heal(p);
+}
+
 static bool has_started_view(struct play *p, void *after)
 {
 	return vr_of(p)->view > *(const int64_t *)after;
@@ -551,7 +567,7 @@ static const struct scene_word words[] = {
 	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm },
 	{ .name = "crowd", .act = transfer_long_log }, { .name = "outage", .act = isolate_for_long },
 	{ .name = "inherit", .act = retry_inherited_request }, { .name = "kept-acks", .act = outlive_acks },
-	{ .more = kv_store_words },
+	{ .name = "together", .act = commit_together }, { .more = kv_store_words },
 };
 
 static void begin_store(struct play *p)
@@ -654,7 +670,9 @@ static const struct test tests[] = {
 			.script = "a = primary; alone a; burst a 6; write; alone primary; read; heal; for 500" },
 		{ "inherited", "a retry reaches a primary that has inherited the request", .script = "inherit primary" },
 		{ "comeback", "a primary whose writes were discarded leads again", .needs = EXACT_TIME,
-			.script = "comeback" }) },
+			.script = "comeback" },
+		{ "together", "a new primary executes two writes to one key together",
+			.script = "write; together primary" }) },
 	{ .id = "view-transfer", .title = "a state transfer is interrupted", .points = 4, .nodes = 3, .part = &view,
 		STORE, .script = "write; a = primary; write; lose a; read; interrupt a; read" },
 	{ .id = "view-partition", .title = "an isolated primary, and lost messages", .points = 6, .nodes = 5, .part = &view,
