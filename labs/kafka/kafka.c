@@ -632,6 +632,17 @@ static void crash_between_saves(struct play *p)
 	judge(p);
 }
 
+static void restart_with_any_messages(struct play *p)
+{
+	int leader = isr_await_all(p).leader;
+	need_send(p, leader, NULL, &if_healthy);
+	const struct op *const *sends = send_any_messages(p, leader);
+	scene_restart(p, scene_all(p));
+	need_send(p, leader, NULL, &if_restarted);
+	need_recovery(p);
+	need_any_messages_polled(p, sends);
+}
+
 /* Once the broker is back in the ISR, it becomes the only one that can replace the leader. */
 static void restore_leader(struct play *p, int old)
 {
@@ -1000,7 +1011,8 @@ static const struct test tests[] = {
 			{ "late-join", "a cas arrives 7 s after its leader has restarted",
 				.play = delay_join, .n = LEADER_RESTARTS },
 			{ "two-saves", "the leader crashes while it saves a message",
-				.play = crash_between_saves, .needs = EXACT_TIME }) },
+				.play = crash_between_saves, .needs = EXACT_TIME },
+			{ "values", "all crash with messages of every JSON type", .play = restart_with_any_messages }) },
 	{ .id = "epoch-diverge", .title = "an isolated leader returns", .points = 8, IN(epoch),
 		.phases = PHASES(
 			{ "isolated", "an isolated leader appends, leads again and restarts", .play = diverge },

@@ -108,6 +108,9 @@ bool next_integer(struct slice value, size_t *pos, int64_t *out);
 
 /* Any JSON value is a message, and equal ones are appended again. Nothing may fail meanwhile. */
 void need_any_message(struct play *);
+/* Its two halves. The sends go to one node or ANY_NODE, and are in the run's arena. */
+const struct op *const *send_any_messages(struct play *, int node);
+void need_any_messages_polled(struct play *, const struct op *const *sends);
 /* A poll from the send's offset soon begins with this message, which is JSON. */
 void need_polled(struct play *, int node, const struct op *send, const char *key, const char *message,
 	const char *hint);

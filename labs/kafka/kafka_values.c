@@ -58,12 +58,12 @@ void need_polled(struct play *p, int node, const struct op *send, const char *ke
 				CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not return it") });
 }
 
-void need_any_message(struct play *p)
+const struct op *const *send_any_messages(struct play *p, int node)
 {
-	const struct op *send[ARRAY_LEN(messages)];
+	const struct op **send = (const struct op **)arena_zero(play_arena(p), ARRAY_LEN(messages) * sizeof *send);
 	for (size_t i = 0; i < ARRAY_LEN(messages); i++) {
-		send[i] = play_ask(p, (int)i % play_nodes(p), "{\"type\":\"send\",\"key\":%s,\"msg\":%s}",
-			KEY_JSON, messages[i]);
+		send[i] = play_ask(p, node == ANY_NODE ? (int)i % play_nodes(p) : node,
+			"{\"type\":\"send\",\"key\":%s,\"msg\":%s}", KEY_JSON, messages[i]);
 		int64_t offset = json_get_int(play_need_answer(p, send[i]), "offset", 0);
 		need_keys(p, send[i]);
 		if (i > 0 && offset <= json_get_int(play_answer(p, send[i - 1]), "offset", 0))
@@ -72,7 +72,17 @@ void need_any_message(struct play *p)
 				.hint = "is a message skipped because it equals an earlier one, or is empty or false?",
 				.lesson_rule = RULE_REAL_TIME_ORDER);
 	}
+	return send;
+}
+
+void need_any_messages_polled(struct play *p, const struct op *const *send)
+{
 	for (size_t i = ARRAY_LEN(messages); i-- > 0;)
 		need_polled(p, (int)(i + 1) % play_nodes(p), send[i], KEY, messages[i], "a key is any string, and a message is "
 			"any JSON value. Does your code treat an empty or false one as missing, convert it, or cut it off?");
+}
+
+void need_any_message(struct play *p)
+{
+	need_any_messages_polled(p, send_any_messages(p, ANY_NODE));
 }

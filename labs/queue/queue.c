@@ -584,6 +584,8 @@ static const struct test tests[] = {
 			RANDOM(AFTER_JUDGE),
 			{ "refused", "one message has 299 deliveries",
 				.play = queue_play_many_deliveries, .slot = AFTER_JUDGE, .needs = EXACT_TIME },
+			{ "values", "dead letters are 0, false or empty",
+				.play = queue_play_empty_dead_letters, .slot = AFTER_JUDGE, .needs = EXACT_TIME },
 			{ "many", "hundreds of messages time out together",
 				.play = queue_play_many_messages, .slot = AFTER_JUDGE, .needs = EXACT_TIME }) },
 	{ .id = "subject-wildcards", .title = "patterns with * and >", .points = 10,

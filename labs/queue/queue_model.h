@@ -68,6 +68,8 @@ enum queue_feature queue_features(const struct play *);
 void queue_play_many_messages(struct play *);
 void queue_play_many_deliveries(struct play *);
 void queue_play_many_subscriptions(struct play *);
+/* Messages that are 0, false or empty become dead letters. */
+void queue_play_empty_dead_letters(struct play *);
 /* The newest messages are acknowledged before a crash, so the queue no longer shows the highest ID. */
 void queue_play_newest_acknowledged(struct play *);
 

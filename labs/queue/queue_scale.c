@@ -102,6 +102,23 @@ void queue_play_many_deliveries(struct play *p)
 	drain(&m, s);
 }
 
+void queue_play_empty_dead_letters(struct play *p)
+{
+	static const char *const values[] = { "0", "false", "\"\"", "[]" };
+	struct model m = { .p = p, .remark = "These messages are 0, false or empty. Does a dead letter keep any value?" };
+	struct model_subscription *work = subscribe(&m, 0, (struct queue_subscription){ .name = "empty", .subject = "empty",
+		.ack_ms = LONG_ACK_MS, .max_deliveries = 1, .dead_letter = "empty-dead" });
+	struct model_subscription *dead = subscribe(&m, 1,
+		(struct queue_subscription){ .name = "empty-dead", .subject = "empty-dead" });
+	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
+		model_publish(&m, "empty", values[i]);
+		struct model_message *c = receive(&m, work, "w1");
+		if (c)
+			model_answer(&m, work, c, QUEUE_NACK);
+	}
+	drain(&m, dead);
+}
+
 void queue_play_newest_acknowledged(struct play *p)
 {
 	enum { MESSAGES = 3 };

@@ -34,6 +34,7 @@ struct store {
 	int64_t values, fresh; /* so many were given */
 	int replicas;
 	bool lacks_deletes;    /* quorum_lacks_deletes */
+	bool puts_zero;        /* the next put has the value 0 */
 	int64_t began_ns, from_ns;
 	int64_t next;          /* of the scripts: the key whose turn it is */
 };
@@ -79,6 +80,9 @@ static void write_put(struct play *p, struct op *op, struct buf *body, int64_t k
 	if (!remove) {
 		int64_t n = store_of(p)->values++;
 		op->value = swarm_option(p, "extreme values") ? edge_value(p, n) : 1000 + n;
+		if (store_of(p)->puts_zero)
+			op->value = 0;
+		store_of(p)->puts_zero = false;
 		buf_printf(body, ",\"value\":%lld", (long long)op->value);
 	}
 	if (context) {
@@ -690,6 +694,14 @@ static void overtake(struct play *p, lane_set away, int64_t value)
 	need_both(p, lane_first(away), first, second);
 }
 
+/* Values must be distinct, so a test can do this only once. */
+static void put_zero(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	store_of(p)->puts_zero = true;
+	put_new(p, at, 1);
+}
+
 static const struct scene_word words[] = {
 	{ .name = "replicas", .set = replicas }, { .name = "new", .act = put_new }, { .name = "replace", .act = replace },
 	{ .name = "get", .act = get }, { .name = "delete", .act = delete }, { .name = "beside", .act = put_beside },
@@ -698,7 +710,8 @@ static const struct scene_word words[] = {
 	{ .name = "counted", .act = put_counting_nodes }, { .name = "delete-newest", .act = delete_newest },
 	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many },
 	{ .name = "block-handoff", .act = block_handoff }, { .name = "await-many", .act = await_many },
-	{ .name = "get-newest", .act = get_newest }, { .name = "beside-newest", .act = put_beside_newest }, { 0 },
+	{ .name = "get-newest", .act = get_newest }, { .name = "beside-newest", .act = put_beside_newest },
+	{ .name = "zero", .act = put_zero }, { 0 },
 };
 
 static void play_script(struct play *p)
@@ -828,6 +841,8 @@ static const struct test tests[] = {
 			.script = TWO_OWNERS("n2", "n1", "n3") "; " TWO_OWNERS("n1", "n3", "n2") "; " TWO_OWNERS("n2", "n3", "n1") },
 		{ "backlog", "n3 misses 140 keys, and gets 18 s to catch up",
 			.script = "kill n3; many 140; kill n1 n2; start n3; await-many 3000; equal; start n1 n2" },
+		{ "zero", "n3 misses a put of 0",
+			.script = "kill n3; zero n1; kill n1 n2; start n3; for 3000; equal; start n1 n2" },
 		{ "newer-hint", "a new hint arrives during a handoff", .script = "overtake n3", .needs = EXACT_TIME },
 		{ "under-load", "n2 returns while puts continue", .play = quorum_handoff_under_load, .needs = EXACT_TIME },
 		{ "delete", "n3 misses a delete, once the node has deletes", .play = quorum_handoff_delete }) },
@@ -876,6 +891,7 @@ static const struct test tests[] = {
 				"equal" },
 		{ "deletes", "only deletes differ, after a partition of over a minute",
 			.script = "alone n1; delete-newest n1 3; outlast 0; heal; for 10000; equal" },
+		{ "zero", "n3 misses a put of 0", .script = "alone n3; zero n1; for 1500; heal; for 10000; equal" },
 		{ "equal-values", "n3 misses puts of one value to 24 keys", .play = quorum_repair_equal_values }) },
 	{ .id = "trees-cost", .title = "anti-entropy sends little data", .points = 5, SCRIPT(trees, 3),
 		.kind = TEST_EFFICIENCY, NRW(3, 2, 2),

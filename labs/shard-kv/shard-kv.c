@@ -183,7 +183,8 @@ static const struct test tests[] = {
 		{ "repeated", "copies of a transfer arrive after the new owner's write",
 			.script = "move 1; settle; write; for 300; repeated-transfer; move 1; settle" },
 		{ "rapid", "one shard is moved 18 times in quick succession",
-			.script = "6 x (move 2; move 3; move 1); settle" }) },
+			.script = "6 x (move 2; move 3; move 1); settle" },
+		{ "values", "a shard moves with the value 0 and a large negative one", .script = "move-edges 2" }) },
 	{ .id = "move-load", .title = "shards move while clients write", .points = 9, .nodes = 9, PART(move),
 		.phases = PHASES(
 		TWO_GROUPS,

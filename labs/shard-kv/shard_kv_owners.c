@@ -134,6 +134,9 @@ static const char *why_lost(struct play *p, const struct op *write, const struct
 	if (!has_changed_owner(p, write, answer))
 		return play_text(p, "group %d had received shard %d in a handoff, and has owned it since the write. Did it "
 			"install a late or duplicate transfer after the write?", writer, shard);
+	if (answer->code == ERROR_NO_KEY && write->value == 0)
+		return play_text(p, "shard %d has moved since the write. Does a transfer keep a key that has the value 0, and "
+			"does group %d wait for it before it serves?", shard, reader);
 	if (answer->code == ERROR_NO_KEY)
 		return play_text(p, "shard %d has moved since the write, and group %d had no value for the key. Did it serve "
 			"before the data arrived? That must be checked when a request is applied", shard, reader);

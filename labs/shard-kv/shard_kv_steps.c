@@ -536,6 +536,23 @@ static void hand_over(struct play *p, int group)
 	write_at_owner(p);
 }
 
+/* Both keys are in shard 0. */
+static void move_edge_values(struct play *p, lane_set set, int64_t group)
+{
+	static const int64_t values[] = { 0, INT64_C(-5000000000) };
+	struct kv_client *c = new_client(p);
+	(void)set;
+	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
+		struct kv_op *write = kv_write(p, c, (int64_t)i * SHARD_COUNT);
+		write->value = values[i];
+		kv_need(p, c, write);
+	}
+	move_shard(p, 0, (int)group);
+	need_handoffs(p, 1);
+	for (size_t i = 0; i < ARRAY_LEN(values); i++)
+		kv_need(p, c, kv_read(p, c, (int64_t)i * SHARD_COUNT));
+}
+
 /* Shard 0 returns to group 1, which learns of the move but cannot send to group 2. */
 static void lose_acks(struct play *p, lane_set set, int64_t n)
 {
@@ -869,6 +886,7 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "audit", .act = audit }, { .name = "shuffle", .act = shuffle }, { .name = "race", .act = race },
 	{ .name = "first-queries", .act = first_queries }, { .name = "invalid-changes", .act = invalid_changes },
 	{ .name = "random-changes", .act = random_changes }, { .name = "retry-change", .act = retry_change },
+	{ .name = "move-edges", .act = move_edge_values },
 	{ .name = "stale-query", .act = stale_query }, { .name = "fill", .act = fill }, { .name = "settle", .act = settle },
 	{ .name = "probe", .act = probe }, { .name = "census", .act = census },
 	{ .name = "unaffected", .act = unaffected }, { .name = "garbage", .act = garbage },
