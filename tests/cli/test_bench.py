@@ -154,6 +154,9 @@ class Bench(LabCase):
             self.assertAlmostEqual(measured / calculated, 1, delta=0.02, msg=(measured, calculated))
         self.assertEqual((light["rate"], light["bottlenecks"], heavy["bottlenecks"]), (500, [], ["n1"]))
 
+    def test_the_rate_counts_each_request_of_an_operation(self):
+        self.assertAlmostEqual(self.point("quorum --rate 60 --reads 0%")["requests_per_second"], 60, delta=1.2)
+
     def test_a_fixed_rate_shows_a_freeze_that_waiting_clients_hide(self):
         node = self.node(FREEZES)
         for clients in 1, 64:

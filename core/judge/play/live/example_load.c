@@ -167,7 +167,7 @@ static void send_in_loop(struct play *p, void *client)
 		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
 		return;
 	}
-	load_turn_end(&c->turn, send_next(load, p, c));
+	load_turn_end(&c->turn, &load->schedule, send_next(load, p, c));
 	p->client[c->last->client].ended = end_looped_request;
 	p->client[c->last->client].arg = c;
 }

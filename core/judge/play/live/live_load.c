@@ -229,7 +229,7 @@ static void end_load_request(struct play *p, struct op *sent, void *client)
 		return;
 	}
 	if (op_has_result(sent)) /* the next request is part of the rate, whereas a retry comes on top of it */
-		load_schedule_claim(&c->load->schedule);
+		c->load->schedule.inserted++;
 	c->resume_ns = play_now(p) + c->pause_ms * NS_PER_MS;
 	play_agenda_add(p, c->resume_ns, continue_operation, c);
 }
@@ -242,7 +242,7 @@ static void send_load_request(struct play *p, struct load_client *c)
 	if (lane->op || !call_workload(p, c, draft_request) || !p->body.n) {
 		c->draft = NULL;
 		if (!lane->op)
-			load_turn_end(&c->turn, NULL);
+			load_turn_end(&c->turn, &c->load->schedule, NULL);
 		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
 		return;
 	}
@@ -250,7 +250,7 @@ static void send_load_request(struct play *p, struct load_client *c)
 	int node = day->node == ALL_NODES ? ALL_NODES : c->draft->node;
 	struct op *sent = live_request(p, lane_number(c), node, body, day->answer_ms);
 	op_set_origin(sent, ORIGIN_LOAD);
-	load_turn_end(&c->turn, sent);
+	load_turn_end(&c->turn, &c->load->schedule, sent);
 	update_draft(c->draft, sent);
 	c->resume_ns = INT64_MAX;
 	lane->ended = end_load_request;
@@ -282,7 +282,9 @@ static void take_turn(struct play *p, void *client)
 	struct load_client *c = client;
 	if (!load_turn_begin(&c->turn, play_now(p)) || !is_looping(c) || c->draft)
 		return;
-	if (awaits_own_node(p, c))
+	if (play_now(p) < load_turn_due_ns(&c->turn, &c->load->schedule))
+		schedule_turn(p, c, play_now(p));
+	else if (awaits_own_node(p, c))
 		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
 	else
 		send_load_request(p, c);

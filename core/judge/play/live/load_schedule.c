@@ -2,21 +2,22 @@
 
 #include "call_origin.h"
 
-int64_t load_schedule_claim(struct load_schedule *s)
+int64_t load_turn_due_ns(const struct load_turn *turn, const struct load_schedule *s)
 {
-	if (!s->rate)
+	int64_t intervals = turn->place + s->inserted;
+	if (!turn->place)
 		return 0;
-	s->claimed++;
-	return s->start_ns + s->claimed / s->rate * NS_PER_S + s->claimed % s->rate * NS_PER_S / s->rate;
+	return s->start_ns + intervals / s->rate * NS_PER_S + intervals % s->rate * NS_PER_S / s->rate;
 }
 
 bool load_turn_plan(struct load_turn *turn, struct load_schedule *s, int64_t earliest_ns)
 {
 	if (turn->is_on_agenda)
 		return false;
-	if (!turn->due_ns)
-		turn->due_ns = load_schedule_claim(s);
-	turn->t_ns = turn->due_ns > earliest_ns ? turn->due_ns : earliest_ns;
+	if (s->rate && !turn->place)
+		turn->place = ++s->claimed;
+	int64_t due_ns = load_turn_due_ns(turn, s);
+	turn->t_ns = due_ns > earliest_ns ? due_ns : earliest_ns;
 	turn->is_on_agenda = true;
 	return true;
 }
@@ -29,9 +30,9 @@ bool load_turn_begin(struct load_turn *turn, int64_t now_ns)
 	return true;
 }
 
-void load_turn_end(struct load_turn *turn, struct op *sent)
+void load_turn_end(struct load_turn *turn, const struct load_schedule *s, struct op *sent)
 {
-	if (sent && turn->due_ns)
-		op_set_lateness(sent, sent->call_ns - turn->due_ns);
-	turn->due_ns = 0;
+	if (sent && turn->place)
+		op_set_lateness(sent, sent->call_ns - load_turn_due_ns(turn, s));
+	turn->place = 0;
 }

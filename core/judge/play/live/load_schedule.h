@@ -11,22 +11,23 @@
 struct load_schedule {
 	int rate; /* requests a second; 0: a client begins as soon as it is free */
 	int64_t start_ns, claimed;
+	int64_t inserted; /* requests that continue an operation; each postpones all others by one interval */
 };
 
 /* A client's next operation. All zero: it has none. */
 struct load_turn {
 	bool is_on_agenda;
 	int64_t t_ns;
-	int64_t due_ns; /* 0 unless it has claimed a time, which it keeps until it has sent the request */
+	int64_t place; /* in the schedule, from 1, until it has sent the request; 0: it has not claimed one */
 };
 
-/* Returns the time at which the next request is due; 0 without a rate. */
-int64_t load_schedule_claim(struct load_schedule *);
+/* 0 if the turn has no place. */
+int64_t load_turn_due_ns(const struct load_turn *, const struct load_schedule *);
 /* False if the turn is on the agenda already. Otherwise, the caller must put it there at `t_ns` of the turn. */
 bool load_turn_plan(struct load_turn *, struct load_schedule *, int64_t earliest_ns);
 /* Called from the agenda. False if the turn has been cancelled or moved. */
 bool load_turn_begin(struct load_turn *, int64_t now_ns);
 /* The client has sent this request, or NULL if it had nothing to send. */
-void load_turn_end(struct load_turn *, struct op *sent);
+void load_turn_end(struct load_turn *, const struct load_schedule *, struct op *sent);
 
 #endif
