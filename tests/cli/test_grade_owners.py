@@ -147,6 +147,11 @@ class UnseenAttempts(OverdueTest):
         self.download("--times", canvas.url, work=BROKEN)
         self.assertEqual(self.term("one")["s102"], "0")
 
+    def test_a_downloads_times_are_for_one_assignment(self):
+        self.put({"class": export("two", ("a", -1, BROKEN))})
+        said = self.dlab("class", "--course", "course", "--labs", "one,two", status=2)
+        self.assertIn("different due dates. Nothing was graded", said)
+
     def test_classroom_50s_times_are_the_students_own(self):
         folder = "ds-one_submissions_2024_04_01_T_09_00_00"
         self.put({folder: {"ds-one-a": GOOD, "scores.csv": f"username,datetime,late\na,{after_due(30)},true\n"}})
@@ -213,7 +218,7 @@ class OwingNothing(OverdueTest):
         self.put({"second/a": {**BROKEN, "notes.txt": ""}, **roster(a="")})
         self.assertRegex(self.dlab("second", *TWO, "--roster", "roster.csv"), r"not in its roster\.\n  Missing: b\.")
         self.assertEqual((self.term("two")["b"], self.missing()), ("missing", []))
-        self.adjust("b,two,left,,dropped the course\na,three,report,3,", "--labs", "two,three", status=(0, 3))
+        self.adjust("b,two,left,,dropped the course\na,three,report,3,", "--labs", "two,three")
         self.assertEqual([self.term(column)["b"] for column in ("one", "two", "three", "of")],
                          ["10", "excused", "excused", "10"])
         self.adjust("b,two,left,withdrawn,came back", *TWO)

@@ -149,9 +149,25 @@ static const char *doubt_from_name(struct semester *t, const char *name, const s
 		arena_printf(&t->arena, "by its name, %s is the download for %s", name, other->name) : NULL;
 }
 
+/* A platform's times belong to one assignment, so they would make the work late for one that was due earlier. */
+static const char *doubt_from_due_dates(struct semester *t)
+{
+	const struct assignment *first = NULL;
+	for (const struct attempt *a = t->attempt; t->course && a < t->attempt + t->attempts_n; a++) {
+		const struct assignment *own = t->lab[a->lab].assignment;
+		if (!a->current || !a->time || !own->due.at_s)
+			continue;
+		if (first && first->due.at_s != own->due.at_s)
+			return arena_printf(&t->arena, "this download has the times of one assignment, but --labs names %s and %s, "
+				"which have different due dates", first->name, own->name);
+		first = own;
+	}
+	return NULL;
+}
+
 const char *wrong_download_doubt(struct semester *t, const char *name)
 {
-	const char *doubt = NULL;
+	const char *doubt = doubt_from_due_dates(t);
 	for (size_t lab = 0; lab < t->labs_n && !doubt; lab++) {
 		if (!t->lab[lab].named)
 			continue;
