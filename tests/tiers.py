@@ -26,6 +26,7 @@ SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_contr
 REAL_TIME_LABS = ("sockets", "broadcast", "raft")  # real sockets, client load under loss, and timers with restarts
 GRADED_LABS = ("echo", "lsm")  # a workspace in each language, and the disk model
 FORMS_LABS = ("broadcast", "raft-kv", "two-phase-commit")  # lists, reports of logs, and nested objects
+DEBUG_LABS = ("hotstuff", "two-phase-commit")  # forged messages, and crashes after a file write
 RELEASE_LABS = ("two-phase-commit", "kademlia")
 
 
@@ -133,6 +134,7 @@ def commit_lab_checks():
     yield lab_script("forms/run.py", labs=FORMS_LABS)
     yield script("labs/disguises.py", "--ci")
     yield script("labs/timeouts.py")
+    yield lab_script("labs/debug_replays.py", labs=DEBUG_LABS)
     yield script("forms/test_forbidden.py")
     yield lab_script("labs/real_time.py", "--brief", "-f", "proc", labs=REAL_TIME_LABS, lane=WAITS)
     yield lab_script("labs/real_time.py", "--brief", "-f", "docker", labs=("broadcast",), lane=DOCKER)
@@ -157,7 +159,7 @@ def commit():
     yield script("arm64/first_steps.py")
     yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
                  "Python.test_a_launcher", "OtherRuns.test_a_forwarded_request_keeps_its_src",
-                 "OtherRuns.test_a_likely_step_that_cannot_be_replayed_is_named", name="debug/run.py, pdb")
+                 "OtherRuns.test_a_crash_after_a_write", name="debug/run.py, pdb")
     yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor",
                  name="debug/test_java.py, jdb")
     yield from (script(f"lessons/{name}") for name in ("form.py", "speed.py", "syllabus.py", "test_diagram.py",
@@ -183,6 +185,8 @@ def release():
     yield from split_lab_checks(electives(), "electives")
     yield lab_script("forms/run.py", name="forms/run.py, other labs",
                      labs=tuple(lab for lab in lab_ids() if lab not in (*FORMS_LABS, "sockets")))
+    yield lab_script("labs/debug_replays.py", name="labs/debug_replays.py, other labs",
+                     labs=tuple(lab for lab in lab_ids() if lab not in DEBUG_LABS))
     yield lab_script("labs/marks.py", labs=labs_with_marks())
     yield script("labs/soak.py", "--minutes", str(SEARCH_MINUTES), minutes=SEARCH_MINUTES + 30, lane=ALONE)
     yield lab_script("labs/old_solutions.py", "--storms", "5", labs=RELEASE_LABS)

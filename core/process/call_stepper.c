@@ -138,10 +138,12 @@ bool call_stepper_next(struct call_stepper *s)
 /* The youngest thread goes first, because a process is reported only after its other threads have been reaped. */
 void call_stepper_end(struct call_stepper *s, bool kills)
 {
-	if (kills)
-		kill(-s->group, SIGKILL);
-	else
+	if (!kills)
 		release(s, true);
+	else if (s->group != getpgrp())
+		kill(-s->group, SIGKILL);
+	for (int i = 0; kills && i < s->threads; i++) /* a node under pdb shares our process group */
+		kill(s->thread[i], SIGKILL);
 	while (s->threads > 0) {
 		pid_t thread = s->thread[s->threads - 1];
 		if (!kills)

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "event_types.h"
+
 enum { EVENTS_CHECKED = 512 };
 
 static int if_node(const struct lanes *lanes, int lane)
@@ -20,6 +22,12 @@ int step_writer(const struct lanes *lanes, const struct event *e)
 	bool is_output = e->kind == EVENT_SEND || e->kind == EVENT_REPLY || e->kind == EVENT_ARM ||
 		e->kind == EVENT_STATE || e->kind == EVENT_APPLY;
 	return is_output ? if_node(lanes, e->src) : LANE_NONE;
+}
+
+bool message_is_forged(const struct trace *t, const struct event *e)
+{
+	const struct event *sent = trace_message(t, e->msg);
+	return sent && sent->seq > 1 && event_is_note(trace_at(t, sent->seq - 1), NOTE_INJECTION);
 }
 
 /* Only what the node has printed comes between the input and its costs. */
@@ -46,7 +54,7 @@ bool steps_are_lockstep(const struct trace *t)
 			input_ns[receiver] = e->t_ns;
 			is_paying[receiver] = step_takes_time(t, e);
 		}
-		if (writer != LANE_NONE && e->t_ns != input_ns[writer] && !is_paying[writer])
+		if (writer != LANE_NONE && e->t_ns != input_ns[writer] && !is_paying[writer] && !message_is_forged(t, e))
 			return false;
 	}
 	return true;
@@ -109,7 +117,8 @@ static uint64_t step_involving(const struct trace *t, uint64_t seq, int node)
 {
 	const struct event *e = trace_at(t, seq), *sent = trace_message(t, e->msg);
 	int receiver = step_receiver(trace_lanes(t), e);
-	int src = if_node(trace_lanes(t), e->src), dst = if_node(trace_lanes(t), e->dst);
+	int src = message_is_forged(t, e) ? LANE_NONE : if_node(trace_lanes(t), e->src);
+	int dst = if_node(trace_lanes(t), e->dst);
 	if (receiver != LANE_NONE && (node == LANE_NONE || node == receiver))
 		return seq;
 	if (src != LANE_NONE && (node == LANE_NONE || node == src))

@@ -15,6 +15,9 @@ int step_receiver(const struct lanes *, const struct event *);
 /* The node that wrote this message, timer setting or graded report; LANE_NONE for other events. */
 int step_writer(const struct lanes *, const struct event *);
 
+/* Whether the lab sent this event's message in a node's name (inject.h). That is no output of the node. */
+bool message_is_forged(const struct trace *, const struct event *);
+
 /* 0 if the run consists of steps; otherwise -1 and the reason. Reads only the start of the file. */
 int steps_check(struct store_run *, struct err *);
 /* Whether its nodes wrote only at the time of their last input, as those do that send "done". The step of a slow node

@@ -56,6 +56,8 @@ json_t *explanation_make(const struct failed_run *run)
 		"conclusions", q.conclusions);
 	if (run->finding)
 		json_object_set_new(explanation, "finding", finding_data_to_json(run->finding, q.lanes));
+	if (!run->is_opaque && !run->is_cost)
+		json_object_set_new(explanation, "arrivals", subject_arrivals(&q));
 	if (q.shows_crash)
 		json_object_set_new(explanation, "shows_crash", json_true());
 	if (run->needs_no_crash)

@@ -12,6 +12,7 @@
  *                 and that input's `node`, which `crashes` if it does so in this run. A message's arrival or loss has
  *                 `sent`: {seq}. The event of a claim has its words in `claim`, and `wrong`. One line is
  *                 `decisive`: the failure most likely began in its step, so `dlab debug` stops there
+ *   "arrivals"    {carry_subject, events}: the seqs of messages that carry the subject, or else of late messages
  *   "prints"      [{handler, node, count, lines}]: the first and last lines that those handlers printed. If a
  *                 handler crashed, `own_lines` has the last ones that are no part of its stack trace
  *   "conclusions" [{about, text, priority}]: what the short verdict has in place of the facts
@@ -31,7 +32,7 @@
 #include "json.h"
 #include "trace.h"
 
-enum { STORY_LINES = 22 };
+enum { STORY_LINES = 22, SUBJECT_ARRIVALS_MAX = 16 };
 
 #define SLIP_OF_SDK "sdk warning" /* the kind of a slip that an SDK has logged */
 #define SLIP_OF_NARROWING "narrowed number" /* the compiler may show its cause */

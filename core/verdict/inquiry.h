@@ -93,6 +93,9 @@ const char *inquiry_take(struct inquiry *, struct buf *);
 
 void subject_identify(struct inquiry *);
 bool subject_concerns(const struct inquiry *, const struct event *);
+/* Whether the subject is a key, ID or value that messages can carry; and whether this one, or its request, does. */
+bool subject_is_named(const struct inquiry *);
+bool subject_is_carried(const struct inquiry *, const struct event *);
 /* It has the id that the nodes gave to the subject's request. */
 bool subject_has_alias(const struct inquiry *, const struct event *);
 
@@ -103,6 +106,7 @@ void explain_state(struct inquiry *);
 /* The table of the counted messages. */
 void traffic_table(struct inquiry *);
 void nominate_paths(struct inquiry *);
+json_t *subject_arrivals(struct inquiry *);
 json_t *story_make(struct inquiry *);
 /* Completes the story's lines, and returns "prints", which the caller owns. */
 json_t *story_summarize(struct inquiry *, json_t *story);

@@ -80,6 +80,16 @@ static bool subject_is_operation(const struct inquiry *q)
 	return are_requests && !q->name.n && read->type != q->origin->type;
 }
 
+bool subject_is_named(const struct inquiry *q)
+{
+	return q->name.n ? lane_find(q->lanes, q->name) < 0 : q->alias.n && q->origin != inquiry_request(q, q->culprit);
+}
+
+bool subject_is_carried(const struct inquiry *q, const struct event *e)
+{
+	return exchange_names_subject(q, e) || subject_has_alias(q, e) || subject_has_alias(q, inquiry_request(q, e));
+}
+
 bool subject_concerns(const struct inquiry *q, const struct event *e)
 {
 	if (q->alias.n && subject_is_operation(q))
@@ -136,13 +146,26 @@ static void find_name(struct inquiry *q, const struct finding_subject *subject)
 	q->name = q->origin && q->origin->kind == EVENT_CALL ? unquoted(field_value(q->origin->text, "key")) : SLICE("");
 }
 
+/* A request that had to wait is passed on in a later step. A key would not tell it from other requests. */
+static const struct event *first_message(const struct inquiry *q)
+{
+	const struct event *sent = inquiry_first_sent(q, q->origin);
+	bool is_distinct = q->name.n >= DISTINCT_BYTES && strcmp(q->noun, "key") != 0;
+	for (uint64_t seq = q->origin->seq; !sent && is_distinct && seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->kind == EVENT_SEND && e->src == q->origin->dst && event_names_subject(q, e))
+			sent = e;
+	}
+	return sent;
+}
+
 void subject_identify(struct inquiry *q)
 {
 	if (q->run->is_opaque)
 		return;
 	if (q->run->finding && q->run->finding->subject.kind)
 		find_name(q, &q->run->finding->subject);
-	const struct event *sent = q->origin && q->origin->kind == EVENT_CALL ? inquiry_first_sent(q, q->origin) : NULL;
+	const struct event *sent = q->origin && q->origin->kind == EVENT_CALL ? first_message(q) : NULL;
 	if (sent && body_is_object(sent->text))
 		find_alias(q, sent->text, &(int){ 0 });
 }

@@ -39,7 +39,8 @@ static int damage(struct play *p, int node, struct dfs_version *v, struct slice 
 	if (found > 0) {
 		v->corrupted |= lane_bit(node);
 		play_note_files(p, NOTE_OVERWRITTEN, node,
-			play_text(p, "disk corruption: one digit of %s changes on %s", dfs_say(p, v), play_node_name(p, node)));
+			play_text(p, "disk corruption: one digit of %s changes on %s, from %.*s to %.*s", dfs_say(p, v),
+				play_node_name(p, node), PATTERN_DIGITS, digits.s + start, PATTERN_DIGITS, wrong));
 	}
 	return found;
 }

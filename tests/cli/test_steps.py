@@ -250,7 +250,7 @@ class Steps(WorkspaceTest):
         self.fail_with(DEAF, "five-nodes")
         with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
             terminal.start(self.work, ["env", "-u", "PAGER", DLAB, "replay", "--steps"], 80, 24)
-            first = terminal.wait("All steps follow")
+            first = terminal.wait("q quits")
             self.assertRegex(first.text, r"(?s)^failed .*received it.*lacks it.* debug ")
             terminal.press("Space")
             terminal.wait("init_ok")

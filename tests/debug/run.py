@@ -376,10 +376,12 @@ class OtherRuns(DebugCase):
         self.assertRegex(output, r"restarts?\.(.|\n)*\(Pdb\) ")
         self.assertNotIn("diverges", output)
 
-    def test_a_likely_step_that_cannot_be_replayed_is_named(self):
+    def test_a_crash_after_a_write(self):
         node = ROOT / "tests/wrong/two-phase-commit/answers_before_it_writes.py"
         self.dlab(f"test two-phase-commit -t coordinator-back -j 1 -- python3 '{node}'", status=1)
-        self.assertRegex(self.dlab("debug", typed="quit\n"), r"of n1, but it cannot be replayed(.|\n)*\(Pdb\) ")
+        output = self.dlab("debug", typed="quit\n")
+        self.assertRegex(output, r"Replaying n1: .* restarts?\.(.|\n)*\(Pdb\) ")
+        self.assertNotRegex(output, "diverges|cannot repeat")
 
     @needs_virtual_time
     def test_a_node_with_threads_and_a_timer(self):

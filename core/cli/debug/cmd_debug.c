@@ -92,12 +92,7 @@ static int choose_verdict(struct session *s, int node, struct err *e)
 		return err_set(e, "%s had no input in this run", node == LANE_NONE ? "the nodes" : s->options->node);
 	const char *name = lane_name(&s->run.lanes, trace_at(t, s->step)->dst);
 	uint64_t failing = node == LANE_NONE ? step_list_failing(s->steps) : 0;
-	uint64_t best = node == LANE_NONE ? step_list_best(s->steps) : 0;
-	if (best && best != cited)
-		buf_printf(&s->reason, "The most likely step is event %llu of %s, but it cannot be replayed: the lab\n"
-			"damaged that node's files earlier. This step of %s is other evidence.\n", (unsigned long long)best,
-			lane_name(&s->run.lanes, trace_at(t, best)->dst), name);
-	else if (failing && failing != cited)
+	if (failing && failing != cited)
 		buf_printf(&s->reason, "This step of %s is part of the evidence (event %llu). For the one that broke\n"
 			"the rule, add --at %llu.\n", name, (unsigned long long)step_list_cited_event(s->steps, s->step),
 			(unsigned long long)failing);
@@ -213,7 +208,7 @@ static int prepare(struct session *s, struct err *e)
 		return err_set(e, "this run cannot be replayed under a debugger: it started from saved data (--data)");
 	if (steps_check(s->file, e) != 0)
 		return err_wrap(e, "this run cannot be replayed under a debugger");
-	if (choose_step(s, e) != 0 || debug_replay_check(s->run.trace, s->step, e) != 0)
+	if (choose_step(s, e) != 0)
 		return -1;
 	return rerun_open_free(&s->rerun, s->workspace, s->path, s->file, s->options->command, e);
 }

@@ -635,11 +635,12 @@ static void add_step_command(struct buf *b, const struct replay *r, const char *
 	buf_done(&command);
 }
 
+/* On a terminal, the arrivals of the subject follow the first screen. */
 static void add_step_summary(struct replay *r, const struct step_list *steps)
 {
 	const struct style *s = &r->style;
 	uint64_t first = step_list_first_cited(steps, LANE_NONE);
-	struct buf commands = BUF_EMPTY;
+	struct buf commands = BUF_EMPTY, arrivals = BUF_EMPTY;
 	if (debugger_can_replay(r->path, r->file))
 		add_step_command(&commands, r, "debug", "debug", "");
 	if (s->terminal)
@@ -651,8 +652,12 @@ static void add_step_summary(struct replay *r, const struct step_list *steps)
 		meta(r, STORE_TEST));
 	struct verdict_layout layout = verdict_layout_pane(s);
 	verdict_add_field(&r->out, &layout, "rule", meta(r, STORE_RULE), 1);
-	step_list_print_summary(&r->out, steps, screen_rows(r) - ROWS_BESIDE_STEPS);
+	step_list_print_summary(&r->out, s->terminal ? &arrivals : &r->out, steps, screen_rows(r) - ROWS_BESIDE_STEPS);
 	buf_str(&r->out, buf_cstr(&commands));
+	if (arrivals.n)
+		buf_printf(&r->out, "%sMore follows. In a pager, Space shows it and q quits.%s\n%s", s->dim, s->off,
+			buf_cstr(&arrivals));
+	buf_done(&arrivals);
 	buf_done(&commands);
 }
 

@@ -1,5 +1,6 @@
 #include "debug_compare.h"
 
+#include "fault.h"
 #include "json.h"
 #include "node_steps.h"
 #include "text.h"
@@ -14,7 +15,7 @@ static const struct event *next_in_step(const struct trace *t, const struct even
 		e = trace_at(t, seq);
 		if ((e->t_ns != input->t_ns && !takes_time) || step_receiver(trace_lanes(t), e) == input->dst)
 			break;
-		if (e->src == input->dst && e->kind != EVENT_RECV && e->kind != EVENT_DROP)
+		if (e->src == input->dst && e->kind != EVENT_RECV && e->kind != EVENT_DROP && !message_is_forged(t, e))
 			return e;
 	}
 	return NULL;
@@ -45,6 +46,12 @@ const struct event *step_crash(const struct trace *t, uint64_t step)
 {
 	const struct event *input = trace_at(t, step);
 	return find_in_step(t, input, EVENT_KILL) ? NULL : find_in_step(t, input, EVENT_EXIT);
+}
+
+bool step_is_interrupted(const struct trace *t, uint64_t step)
+{
+	const struct event *crash = find_in_step(t, trace_at(t, step), EVENT_KILL);
+	return crash && crash->arg == FAULT_WRITECRASH;
 }
 
 /* A test stops at the first violation, which can be in the middle of the last step's outputs. */

@@ -20,5 +20,7 @@ bool output_differs(const struct lanes *, const struct event *recorded, const st
 const struct event *step_crash(const struct trace *, uint64_t step);
 /* The same for a node with its own clock, whose step lasts until its next input. */
 const struct event *timed_step_crash(const struct trace *, uint64_t step);
+/* Whether the lab crashed the node during that step, after one of its file writes. */
+bool step_is_interrupted(const struct trace *, uint64_t step);
 
 #endif

@@ -9,7 +9,9 @@
 #include "node_start.h"
 #include "node_steps.h"
 #include "report.h"
+#include "stored_data.h"
 #include "text.h"
+#include "traced_step.h"
 #include "workspace.h"
 #include "writes.h"
 
@@ -26,6 +28,7 @@ struct replay {
 	struct cluster cluster;
 	struct router router;
 	struct writes *writes; /* owned; NULL unless a crash interrupts the node's writes */
+	struct write_countdown write_crash; /* it has a counter while that fault is set */
 	uint64_t timer_id;     /* the message number of the last timer of any node */
 	struct timed_replay timed;
 	bool keeps_time;       /* it has its own threads and clock, and `timed` paces it */
@@ -60,31 +63,6 @@ static struct slice find_config(const struct trace *t)
 static bool is_torn_write(const struct event *e, int node)
 {
 	return (event_is_note(e, NOTE_TORN_FILES) || event_is_note(e, NOTE_TORN_SAVES)) && e->why == node;
-}
-
-/* A replay runs whole steps, so it would leave other files. */
-static bool is_write_crash(const struct event *e, int node)
-{
-	return e->kind == EVENT_KILL && e->arg == FAULT_WRITECRASH && e->src == node;
-}
-
-static bool is_corruption(const struct event *e, int node)
-{
-	return event_is_note(e, NOTE_OVERWRITTEN) && e->why == node;
-}
-
-int debug_replay_check(const struct trace *t, uint64_t target, struct err *e)
-{
-	int node = trace_at(t, target)->dst;
-	const char *name = lane_name(trace_lanes(t), node);
-	for (uint64_t seq = 1; seq < target; seq++) {
-		bool crashed = is_write_crash(trace_at(t, seq), node);
-		if (crashed || is_corruption(trace_at(t, seq), node))
-			return err_set(e, "the lab %s of %s at event %llu, and a run does not record the "
-				"changed bytes. Choose an earlier event with --at, or another node with --node",
-				crashed ? "interrupted the writes" : "corrupted the files", name, (unsigned long long)seq);
-	}
-	return 0;
 }
 
 /* --- messages --- */
@@ -209,7 +187,8 @@ static int announce(struct replay *r, const struct event *input, struct err *e)
 static void check_outputs(struct replay *r, uint64_t step, const struct event *crash)
 {
 	struct step_difference d = { BUF_EMPTY, BUF_EMPTY };
-	if (!crash && !r->diverged && step_differs(r->trace, step, &r->router, r->is_byzantine, &d))
+	bool is_whole = !crash && !step_is_interrupted(r->trace, step);
+	if (is_whole && !r->diverged && step_differs(r->trace, step, &r->router, r->is_byzantine, &d))
 		report_divergence(r, step, &d);
 	for (struct event ignored; router_next(&r->router, &ignored);)
 		;
@@ -228,14 +207,34 @@ static bool read_timed_outputs(struct replay *r, const struct event *input)
 	return done;
 }
 
+/* Counts the step's writes as the fabric did, and repeats a crash after one of them. Only the recording decides which
+ * step crashes, since the code may have changed. As traced_step_run. */
+static int give_input(struct replay *r, const struct event *input, struct slice line)
+{
+	struct debug_node *p = r->process;
+	struct write_countdown *w = &r->write_crash;
+	if (!w->counter || p->attached || r->router.node[r->node].phase == NODE_INIT)
+		return child_write(&p->child, line.s, line.n);
+	struct write_countdown unlimited = { w->counter, UINT32_MAX };
+	write_counter_skip(w->counter);
+	int rc = traced_step_run(&p->child, (struct user_ids){ 0 }, line,
+		step_is_interrupted(r->trace, input->seq) ? w : &unlimited, SLOW_STEP_S * NS_PER_S);
+	uint32_t writes = UINT32_MAX - unlimited.writes_left;
+	w->writes_left = writes < w->writes_left ? w->writes_left - writes : 1;
+	return rc;
+}
+
 static int run_step(struct replay *r, const struct event *input, struct slice line, struct err *e)
 {
 	struct debug_node *p = r->process;
 	const struct event *crash = (r->keeps_time ? timed_step_crash : step_crash)(r->trace, input->seq);
 	if (announce(r, input, e) != 0)
 		return -1;
-	if (!p->quit && child_write(&p->child, line.s, line.n) != 0 && errno != EPIPE)
+	int was_killed = p->quit ? 0 : give_input(r, input, line);
+	if (was_killed < 0 && errno != EPIPE)
 		return err_errno(e, "cannot deliver event %llu", (unsigned long long)input->seq);
+	if (was_killed > 0)
+		return 0;
 	bool done = r->keeps_time ? read_timed_outputs(r, input) : read_outputs(r, input);
 	if (!done && !p->quit && !p->attached && (!crash || input->seq == r->spec->target))
 		report_early_exit(r, input->seq);
@@ -285,7 +284,7 @@ static int deliver(struct replay *r, const struct event *input, struct err *e)
 	if (!router_deliver(&r->router, input->t_ns, &item, &node, &line))
 		return 0;
 	if (r->writes)
-		writes_step(r->writes);
+		(r->write_crash.counter ? writes_start : writes_step)(r->writes); /* as in sim_begin_step */
 	return run_step(r, input, line, e);
 }
 
@@ -309,11 +308,44 @@ static void stop(struct replay *r, const struct event *exit)
 		}
 }
 
-static void change_clock(struct replay *r, const struct event *event)
+static void set_write_crash(struct replay *r, uint32_t writes)
+{
+	char *folder = node_data_dir(&r->cluster, r->node);
+	write_counter_free(r->write_crash.counter);
+	r->write_crash = (struct write_countdown){ writes && !r->keeps_time ? write_counter_new(folder) : NULL, writes };
+	free(folder);
+}
+
+static void repeat_fault(struct replay *r, const struct event *event)
 {
 	struct fault faults[2];
-	if (event_faults(r->lanes, event, faults) && fault_is_of_clocks(faults[0].kind))
-		router_clock_fault(&r->router, event->t_ns, &faults[0]);
+	if (!event_faults(r->lanes, event, faults))
+		return;
+	if (fault_is_of_clocks(faults->kind))
+		router_clock_fault(&r->router, event->t_ns, faults);
+	else if (faults->kind == FAULT_WRITECRASH && (faults->from & lane_bit(r->node)))
+		set_write_crash(r, faults->number);
+}
+
+static void warn_of_other_files(const struct replay *r, const struct event *event, const char *what)
+{
+	warn(r, "The replay cannot repeat %s at event %llu, so the files of %s may differ from here on.", what,
+		(unsigned long long)event->seq, r->name);
+}
+
+static void end_write_crash(struct replay *r, const struct event *crash)
+{
+	if (!r->write_crash.counter)
+		warn_of_other_files(r, crash, "the crash between two writes");
+	set_write_crash(r, 0);
+}
+
+static void damage_files(struct replay *r, const struct event *note)
+{
+	char *folder = node_data_dir(&r->cluster, r->node);
+	if (!stored_data_repeat_damage(folder, note->text))
+		warn_of_other_files(r, note, "the damage");
+	free(folder);
 }
 
 static void tear_writes(struct replay *r)
@@ -334,14 +366,13 @@ static int replay_event(struct replay *r, const struct event *event, struct err 
 	if (event->kind == EVENT_EXIT && event->src == r->node)
 		stop(r, event);
 	else if (event->kind == EVENT_FAULT)
-		change_clock(r, event);
+		repeat_fault(r, event);
 	else if (is_torn_write(event, r->node))
 		tear_writes(r);
-	else if (is_corruption(event, r->node) || is_write_crash(event, r->node)) {
-		printf("The replay ends here: the lab %s (event %llu).\n", event->kind == EVENT_KILL ?
-			"crashed the node during this step" : "corrupted the node's files", (unsigned long long)event->seq);
-		r->is_over = true;
-	}
+	else if (event_is_note(event, NOTE_OVERWRITTEN) && event->why == r->node)
+		damage_files(r, event);
+	else if (event->kind == EVENT_KILL && event->arg == FAULT_WRITECRASH && event->src == r->node)
+		end_write_crash(r, event);
 	return 0;
 }
 
@@ -404,6 +435,7 @@ int debug_replay(const struct replay_spec *spec, struct debug_node *process, str
 		debug_node_finish(process);
 	rc = rc == 0 && r->exited_early ? 1 : rc;
 	writes_free(r->writes);
+	write_counter_free(r->write_crash.counter);
 	router_done(&r->router);
 	arena_done(&r->arena);
 	free(r);

@@ -22,8 +22,6 @@ struct replay_spec {
 	const struct style *style;
 };
 
-/* 0 if the recording has all that is needed to reach the step; otherwise -1 and the reason. */
-int debug_replay_check(const struct trace *, uint64_t target, struct err *);
 /* Prints its progress. 0 when the session has ended, 1 if the node exited before the target, or -1 and an error. */
 int debug_replay(const struct replay_spec *, struct debug_node *, struct err *);
 

@@ -36,7 +36,7 @@ static const struct event *expected_output(const struct timed_replay *r, uint64_
 		const struct event *e = trace_at(r->trace, seq);
 		if (e->kind == EVENT_EXIT && e->src == r->node)
 			break;
-		if (step_writer(trace_lanes(r->trace), e) == r->node)
+		if (step_writer(trace_lanes(r->trace), e) == r->node && !message_is_forged(r->trace, e))
 			return e;
 	}
 	return NULL;

@@ -6,9 +6,9 @@
 #include "body_text.h"
 #include "call_stacks.h"
 #include "cited_steps.h"
-#include "debug_replay.h"
 #include "node_steps.h"
 #include "rows.h"
+#include "text.h"
 
 enum { BRIEF_OUTPUTS = 4, BRIEF_COLUMNS = 110, WHOLE_COLUMNS = 2000, ENTRY_ROWS = 3 };
 
@@ -68,7 +68,7 @@ static void link_outputs(struct step_list *l)
 			of_send->fate = (uint32_t)seq;
 		if (is_step(l, seq))
 			last[e->dst] = seq;
-		if (!lane_is_node(l->lanes, e->src) || !last[e->src] ||
+		if (!lane_is_node(l->lanes, e->src) || !last[e->src] || message_is_forged(l->trace, e) ||
 			!is_listed_output(e, e->kind == EVENT_STATE && verdict_line(l, seq) ? SLICE("") : state[e->src]))
 			continue;
 		l->link[last[e->src]].next = (uint32_t)seq;
@@ -106,21 +106,8 @@ void step_list_free(struct step_list *l)
 
 uint64_t step_list_first_cited(const struct step_list *l, int node)
 {
-	uint64_t first = 0;
-	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n; s++) {
-		if (s->node == LANE_NONE || (node != LANE_NONE && s->node != node))
-			continue;
-		if (debug_replay_check(l->trace, s->step, &(struct err){ "" }) == 0)
-			return s->step;
-		first = first ? first : s->step;
-	}
-	return first;
-}
-
-uint64_t step_list_best(const struct step_list *l)
-{
 	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n; s++)
-		if (s->node != LANE_NONE)
+		if (s->node != LANE_NONE && (node == LANE_NONE || s->node == node))
 			return s->step;
 	return 0;
 }
@@ -297,8 +284,35 @@ static int by_chosen_seq(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
+/* `shown` is sorted. */
+static void print_arrivals(struct buf *b, const struct step_list *l, const uint64_t *shown, size_t shown_n)
+{
+	const json_t *arrivals = json_get(l->explanation, "arrivals"), *events = json_get(arrivals, "events");
+	uint64_t chosen[SUBJECT_ARRIVALS_MAX];
+	size_t n = 0;
+	for (size_t i = 0; i < json_array_size(events) && i < SUBJECT_ARRIVALS_MAX; i++) {
+		uint64_t seq = (uint64_t)json_integer_value(json_array_get(events, i));
+		if (seq <= trace_count(l->trace) && is_step(l, seq) &&
+			!bsearch(&seq, shown, shown_n, sizeof seq, by_chosen_seq))
+			chosen[n++] = seq;
+	}
+	struct finding_subject subject = finding_data_of(l->explanation, l->trace).subject;
+	if (n && subject.kind && json_is_true(json_get(arrivals, "carry_subject"))) {
+		buf_str(b, "Other messages about the ");
+		text_add(b, slice_of(subject.kind), BRIEF_COLUMNS, false);
+		buf_char(b, ' ');
+		text_add(b, l->subject, BRIEF_COLUMNS, false);
+		buf_str(b, " include:\n");
+	} else if (n) {
+		buf_str(b, "Late and duplicate messages, which may be harmless, include:\n");
+	}
+	qsort(chosen, n, sizeof *chosen, by_chosen_seq);
+	for (size_t i = 0; i < n; i++)
+		step_list_print(b, l, chosen[i], true);
+}
+
 /* The verdict of an early release may cite no step. The run's last steps then take their place. */
-void step_list_print_summary(struct buf *b, const struct step_list *l, int rows)
+void step_list_print_summary(struct buf *b, struct buf *arrivals, const struct step_list *l, int rows)
 {
 	uint64_t chosen[CITED_STEPS_MAX], seq = trace_count(l->trace) + 1;
 	size_t n = 0;
@@ -313,4 +327,5 @@ void step_list_print_summary(struct buf *b, const struct step_list *l, int rows)
 	qsort(chosen, n, sizeof *chosen, by_chosen_seq);
 	for (size_t i = 0; i < n; i++)
 		step_list_print(b, l, chosen[i], true);
+	print_arrivals(arrivals, l, chosen, n);
 }

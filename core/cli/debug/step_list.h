@@ -17,8 +17,6 @@ void step_list_free(struct step_list *);
 
 /* The step that `dlab debug` stops in (cited_steps.h), or that of another node; 0: the verdict cites none. */
 uint64_t step_list_first_cited(const struct step_list *, int node);
-/* The most important cited step, even if it cannot be replayed; or 0. */
-uint64_t step_list_best(const struct step_list *);
 /* The number under which the verdict has that step's input or output. */
 uint64_t step_list_cited_event(const struct step_list *, uint64_t step);
 /* The accused node's step that broke the rule; 0 if that is its first cited step, or unknown. */
@@ -27,7 +25,8 @@ uint64_t step_list_failing(const struct step_list *);
 bool step_list_has(const struct step_list *, uint64_t seq);
 /* A brief entry has only its first outputs and the cited ones. Returns the rows; the buffer may be NULL. */
 int step_list_print(struct buf *, const struct step_list *, uint64_t seq, bool is_brief);
-/* The entries behind the explanation's most important events, in at most that many rows. */
-void step_list_print_summary(struct buf *, const struct step_list *, int rows);
+/* The entries behind the explanation's most important events, in at most that many rows. The steps that received the
+ * finding's subject, and are not among those, go to `arrivals` under a heading. */
+void step_list_print_summary(struct buf *, struct buf *arrivals, const struct step_list *, int rows);
 
 #endif

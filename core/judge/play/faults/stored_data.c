@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -143,6 +144,28 @@ void play_note_truncation(struct play *p, int node, const char *file)
 {
 	play_note_files(p, NOTE_OVERWRITTEN, node, play_text(p, "%s " TRUNCATED " %s, so that file is empty and the last "
 		"reply does not count", play_node_name(p, node), play_quote(p, slice_of(file))));
+}
+
+static void empty_file(int fd, const char *name, struct slice text, void *arg)
+{
+	struct overwrite *o = arg;
+	(void)text;
+	o->found += slice_is(o->old, name) && ftruncate(fd, 0) == 0;
+}
+
+bool stored_data_repeat_damage(const char *folder, struct slice note)
+{
+	char *text = xasprintf("%.*s", SLICE_ARG(note)), old[256] = "", replacement[256] = "";
+	bool is_truncation = sscanf(text, "%*s " TRUNCATED " %255[^,]", old) == 1;
+	bool is_overwrite = !is_truncation && strrchr(text, ',') &&
+		sscanf(strrchr(text, ','), ", from %255s to %255s", old, replacement) == 2 &&
+		strlen(old) == strlen(replacement);
+	struct overwrite o = { slice_of(old), slice_of(replacement), 0 };
+	if (is_truncation || is_overwrite)
+		visit_folder(AT_FDCWD, folder, 0,
+			&(struct visitor){ is_truncation ? empty_file : overwrite_in_file, &o, O_RDWR });
+	free(text);
+	return o.found > 0;
 }
 
 const char *hint_for_interrupted_save(struct play *p, int node, uint64_t after, uint64_t until)

@@ -12,11 +12,13 @@
  * followed. The node must be down or, on sim, between two steps. Returns the number of occurrences, or -1 if the folder
  * cannot be read. */
 int play_overwrite_stored(struct play *, int node, struct slice old, struct slice replacement);
-/* A note about a change to the node's files. After overwriting, write one of type NOTE_OVERWRITTEN, so that
- * `dlab debug` knows that it cannot replay the node. The text must live in the run's arena. */
+/* A note about a change to the node's files. After overwriting, write one of type NOTE_OVERWRITTEN that ends with
+ * ", from OLD to NEW", so that `dlab debug` can repeat the change. The text must live in the run's arena. */
 void play_note_files(struct play *, enum note_type, int node, const char *text);
 /* Notes that the node's last crash has left this file empty, between its truncation and the write. */
 void play_note_truncation(struct play *, int node, const char *file);
+/* Changes the files in a data folder as a note of type NOTE_OVERWRITTEN describes. False if it has changed none. */
+bool stored_data_repeat_damage(const char *folder, struct slice note);
 /* A diagnosis, if the node crashed in the middle of a save between these two places in the trace; otherwise NULL. */
 const char *hint_for_interrupted_save(struct play *, int node, uint64_t after, uint64_t until);
 /* The files of all nodes, by node and name, in the run's arena. Returns how many; 0 if they are too large. */
