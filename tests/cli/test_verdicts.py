@@ -79,6 +79,12 @@ class Verdicts(GradingTest):
                          r"after the client's deadline: c\d+ sent it at \S+ s and waited for (\d{1,3} ms|[\d.]+ s)")
         self.assertNotIn("duplicate", text)
 
+    def test_a_failed_storm_mentions_duplicate_replies(self):
+        self.put({"twice": "", "always": ""})
+        text = self.dlab("test", "unique-ids", "-t", "storm", "--seed", 1, "--", sys.executable, "-S", "node.py",
+                         status=1)
+        self.assertIn("already had a reply", text.unwrapped)
+
     def test_the_search_can_be_turned_off(self):
         self.assertNotIn("depends_on", self.fail_scenario("--no-shrink")[1]["tests"][0])
         self.env["DLAB_NO_SHRINK"] = "1"

@@ -9,6 +9,7 @@
 #include "catalogue.h"
 #include "explanation.h"
 #include "files.h"
+#include "late_replies.h"
 #include "workspace.h"
 
 enum { LESSON_MAX = 1 << 20 };
@@ -51,7 +52,8 @@ static bool is_about_other_node(const struct result *r, const struct warning *w)
 	return w->node != LANE_NONE && r->nodes[0] && !body_find(slice_of(r->nodes), slice_of(name));
 }
 
-/* Under faults, correct nodes also reply late or twice, and need not use the faulty links. */
+/* Under faults, correct nodes also reply late or twice, and need not use the faulty links. But in a failed run, a
+ * second reply often reveals a callback that runs too often. */
 bool warning_is_relevant(const struct result *r, const struct warning *w)
 {
 	if (r->verdict == VERDICT_PASS)
@@ -60,6 +62,8 @@ bool warning_is_relevant(const struct result *r, const struct warning *w)
 	case WARNING_SLEPT: /* unless the note says it */
 		return strcmp(w->text, json_text(advice_note(r->explanation), "text")) != 0;
 	case WARNING_EXTRA_REPLY:
+		if (strstr(w->text, ALREADY_ANSWERED))
+			return true;
 		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, w) &&
 			advice_basis_of(r->explanation) <= ADVICE_GUESS;
 	case WARNING_UNEXPECTED_KEY:

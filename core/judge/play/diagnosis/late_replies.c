@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "byzantine_mark.h"
 #include "claims.h"
 #include "finding_kind.h"
 #include "hint_conditions.h"
@@ -104,7 +105,7 @@ static void collect(struct play *p, struct extra_replies *late, struct extra_rep
 	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
 		const struct event *e = trace_at(p->trace, seq);
 		const struct op *op = e->kind == EVENT_REPLY && !is_first[seq] ? request_of(p, e) : NULL;
-		if (op && !op->alike)
+		if (op && !op->alike && !event_mark(e))
 			note_reply(op->return_seq ? repeated : late, e, op);
 	}
 }
@@ -118,7 +119,7 @@ static const char *say_late(struct play *p, const struct extra_replies *r)
 
 static const char *say_repeated(struct play *p, const struct extra_replies *r)
 {
-	return play_text(p, "answered %s again at %s: %s already had a reply to msg_id %lld from %s", r->op->f,
+	return play_text(p, "answered %s again at %s: %s " ALREADY_ANSWERED " to msg_id %lld from %s", r->op->f,
 		say_time(p, r->first->t_ns), lane_name(&p->lanes, r->first->dst),
 		(long long)trace_request_id(p->trace, r->first), say_time(p, r->op->return_ns));
 }
@@ -136,12 +137,14 @@ void late_replies_explain(struct play *p)
 	struct result *r = p->result;
 	struct extra_replies late = { 0 }, repeated = { 0 };
 	int at = result_find_warning(r, WARNING_EXTRA_REPLY);
-	if (at >= 0)
+	if (at >= 0 || r->verdict == VERDICT_FAIL)
 		collect(p, &late, &repeated);
-	if (!late.count && !repeated.count)
-		return;
-	free(r->notices[at].text);
-	memmove(r->notices + at, r->notices + at + 1, (size_t)(--r->notices_n - at) * sizeof *r->notices);
+	if (at < 0) {
+		late.count = 0;
+	} else if (late.count || repeated.count) {
+		free(r->notices[at].text);
+		memmove(r->notices + at, r->notices + at + 1, (size_t)(--r->notices_n - at) * sizeof *r->notices);
+	}
 	if (p->late_reply && late.count > 1) /* the verdict describes one */
 		result_warn(r, WARNING_EXTRA_REPLY, LANE_NONE, "%zu replies came after the client's deadline", late.count);
 	else if (!p->late_reply && late.count)

@@ -4,8 +4,10 @@
 
 #include "play.h"
 
+#define ALREADY_ANSWERED "already had a reply" /* only a warning about second replies says this */
+
 /* Replaces the result's WARNING_EXTRA_REPLY with one warning for replies after the client's deadline, and one for
- * second replies. Each describes its first case. */
+ * second replies. Each describes its first case. A failed storm, which records no such warning, gets the second. */
 void late_replies_explain(struct play *);
 
 /* The first reply to an operation that ended without one; or NULL. */
