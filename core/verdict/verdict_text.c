@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "advice.h"
+#include "body_text.h"
 #include "claim_text.h"
 #include "code_findings.h"
 #include "compare.h"
@@ -287,6 +288,17 @@ static void add_handler(struct page *p, const json_t *line, int owner, bool is_f
 			.rows_max = is_full ? ALL : is_symptom(line) ? PRINTS_FIRST : 1 });
 }
 
+/* The line above such a claim may be about something else, so the subject takes the place of "it". */
+static const char *naming_subject(struct page *p, const char *says)
+{
+	struct finding_subject subject = finding_data_of(p->explanation, NULL).subject;
+	const char *it = body_find(slice_of(says), SLICE("it"));
+	if (!it || !subject.kind)
+		return says;
+	return arena_printf(&p->arena, "%.*s%s %s%s", (int)(it - says), says, subject.kind, subject.name,
+		it + strlen("it"));
+}
+
 /* These stand below the events, with no number or time. */
 static void add_claims_without_event(struct page *p)
 {
@@ -301,7 +313,8 @@ static void add_claims_without_event(struct page *p)
 		add_block(p, (struct block){ .priority = priority, .rows_max = 1, .owner = -1,
 			.head = arena_printf(&p->arena, "%-*s", columns, json_is_true(json_get(claim, "wrong")) ? ">" : ""),
 			.text = "",
-			.claim = arena_printf(&p->arena, "%s %s", json_text(claim, "node"), json_text(claim, "says")) });
+			.claim = arena_printf(&p->arena, "%s %s", json_text(claim, "node"),
+				naming_subject(p, json_text(claim, "says"))) });
 		priority -= priority > 2 * PRIORITY_STEP ? 2 * PRIORITY_STEP : 0;
 	}
 }

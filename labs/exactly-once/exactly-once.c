@@ -154,7 +154,9 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 	struct counter_story s = { .score = 2, .claims = { CLAIM(crash, "crashed") } };
 	if (has_unique_delta(p, add)) {
 		s.claims[1] = (struct finding_claim)CLAIM(w.evidence[0], "received it");
-		s.claims[2] = (struct finding_claim)CLAIM(w.arrived > 1 ? w.last : 0, "received it again");
+		s.claims[2] = (struct finding_claim)CLAIM(w.evidence[1], "received it again");
+		for (size_t i = 2; i + 1 < ARRAY_LEN(s.claims); i++)
+			s.claims[i + 1] = (struct finding_claim)CLAIM(w.evidence[i], play_text(p, "received copy %zu", i + 1));
 	}
 	memcpy(s.evidence, w.evidence, sizeof s.evidence);
 	if (w.arrived > 1 && has_unique_delta(p, add))
@@ -166,7 +168,7 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 		put_in_order(s.evidence, ARRAY_LEN(s.evidence), torn);
 	}
 	if (wrong == COUNTER_REFUSED)
-		s.score = 6;
+		s.score = w.arrived || add->node == SERVER ? 6 : 1;
 	else if (wrong == COUNTER_TWICE && server_crash_may_explain(p, read))
 		s.score = w.restarted ? 4 : 0; /* a crash doubles many adds, and any one may fit by chance */
 	else if (wrong == COUNTER_TWICE)
@@ -232,23 +234,17 @@ static struct slice changed_string(struct play *p, const struct way *w)
 	return SLICE_NONE;
 }
 
-/* Of the adds that reached n1 more than once, one whose copies differ, or else the one that was retried for longest. */
-static const struct op *most_suspect_retry(struct play *p, const struct op *read)
+/* The first add whose copies reached n1 with different strings; or NULL. */
+static const struct op *changed_retry(struct play *p, const struct op *read)
 {
-	const struct op *found = NULL;
-	int64_t longest_ns = -1;
 	FOR_OPS(add, p, "add") {
 		if (!add->value || !add->call_seq || add->call_seq > read->return_seq || !has_unique_delta(p, add))
 			continue;
 		struct way w = way_of(p, add, read->return_seq);
 		if (changed_string(p, &w).s)
 			return add;
-		if (w.arrived > 1 && w.last_ns - w.first_ns > longest_ns) {
-			longest_ns = w.last_ns - w.first_ns;
-			found = add;
-		}
 	}
-	return found;
+	return NULL;
 }
 
 /* An earlier read was right, although n1 had received a duplicate before it. */
@@ -276,14 +272,11 @@ static const char *hint_changed(struct play *p, const struct op *read, const str
 		(long long)add->value, play_quote(p, changed)));
 }
 
-static const char *hint_unrecognized(struct play *p, const struct op *read, const struct op *add)
+/* The trace does not show which copy was applied again. */
+static const char *hint_unrecognized(struct play *p, const struct op *read)
 {
-	struct way w = way_of(p, add, read->return_seq);
-	if (w.arrived < 2 || !has_recognized_duplicates(p, read))
-		return KEY;
-	return hint_diagnosis(p, w.evidence[0], w.last, play_text(p, "n1 has recognized earlier duplicates. The copies of "
-		"the add of %lld came %s apart. Does n1 keep a key for as long as a front end may retry, however many adds "
-		"follow?", (long long)add->value, say_time(p, w.last_ns - w.first_ns)));
+	return !has_recognized_duplicates(p, read) ? KEY : "n1 has recognized earlier duplicates. Does it keep a key for "
+		"as long as a front end may retry, however many adds follow?";
 }
 
 static const char *hint_twice(struct play *p, const struct op *read, const struct op *add)
@@ -305,7 +298,7 @@ static const char *hint_twice(struct play *p, const struct op *read, const struc
 		return hint_diagnosis(p, last_event(p, EVENT_KILL, SERVER, LANE_NONE, w.last), w.last, ON_DISK);
 	if (w.arrived > 1 && w.last_ns - w.first_ns > 3 * NS_PER_S)
 		return EXPIRED;
-	return hint_unrecognized(p, read, add);
+	return w.arrived < 2 ? KEY : hint_unrecognized(p, read);
 }
 
 /* Where n1 first received this add; 0: not before `until`. */
@@ -422,10 +415,9 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 	const char *reordered = wrong == COUNTER_LOST ? hint_reordered(p, read) : NULL;
 	if (reordered)
 		return reordered;
-	const struct op *retried = wrong == COUNTER_TWICE ? most_suspect_retry(p, read) : NULL;
-	const char *changed = retried ? hint_changed(p, read, retried) : NULL;
-	if (changed)
-		return changed;
+	const struct op *retried = wrong == COUNTER_TWICE ? changed_retry(p, read) : NULL;
+	if (retried)
+		return hint_changed(p, read, retried);
 	bool front_crashed = false;
 	for (int i = 1; i < play_nodes(p); i++)
 		front_crashed |= had_a_life(p, i, read->call_seq);
@@ -436,12 +428,12 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 		return LIFE;
 	if (wrong == COUNTER_TWICE && keys_expire(p) && workload_end(p, read))
 		return EXPIRED;
-	if (retried)
-		return hint_unrecognized(p, read, retried);
-	if (wrong != COUNTER_TWICE && read->result == 0)
+	if (wrong == COUNTER_TWICE)
+		return hint_unrecognized(p, read);
+	if (read->result == 0)
 		return "the read shows none of the adds. What did n1 do with them? Is n1's test for a duplicate inverted, so "
 			"that it skips new keys? Or did the front end accept a reply that belongs to another request?";
-	return wrong == COUNTER_TWICE ? KEY : "trace one missing add. What did n1 do with it, and which reply did its "
+	return "trace one missing add. What did n1 do with it, and which reply did its "
 		"front end get? Did its front end accept a reply that belongs to another request? Can two different adds have "
 		"the same key?";
 }
@@ -535,7 +527,7 @@ static struct finding_claim culprit(struct play *p, enum counter_wrong wrong, co
 	struct finding_claim claim = { 0 };
 	if (!may_have_consulted(p, read, SERVER))
 		return claim;
-	const struct op *example = add ? add : wrong == COUNTER_TWICE ? most_suspect_retry(p, read) :
+	const struct op *example = add ? add : wrong == COUNTER_TWICE ? changed_retry(p, read) :
 		wrong == COUNTER_LOST ? never_handed_on(p, read) : NULL;
 	if (example)
 		claim = front_end_mistake(p, wrong, read, example);

@@ -306,6 +306,15 @@ static uint64_t deletion_of_owner(const struct cluster *c, const struct api_obje
 	return 0;
 }
 
+/* The reply to the last write of this object or one of its pods. Without an object, to the last write of all. */
+static uint64_t last_write_about(const struct cluster *c, const struct api_object *o)
+{
+	for (int64_t i = c->version; i-- > 0;)
+		if (!o || strcmp(c->writes[i].name, o->name) == 0 || is_pod_of(&c->writes[i], o->name))
+			return c->writes[i].reply->seq;
+	return 0;
+}
+
 static int64_t last_write_ns(const struct cluster *c)
 {
 	return c->version ? c->writes[c->version - 1].reply->t_ns : 0;
@@ -338,7 +347,7 @@ static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 		.hint = difference && play_now(p) - last_write_ns(c) >= STABLE_MS * NS_PER_MS ? ask_about_old_pod(p, c, hint) :
 			play_text(p, "n2 is still writing. Does a pass leave a deployment alone that has the right pods? Also, %s",
 				hint),
-		.nodes = lane_bit(CONTROLLER), .evidence = { c->version ? c->writes[c->version - 1].reply->seq : 0 },
+		.nodes = lane_bit(CONTROLLER), .evidence = { last_write_about(c, culprit) },
 		.property = "convergence", .lesson_rule = has_abandoned_pod(c) ? RULE_STALLED_ROLLOUTS : 0,
 		.subject = SUBJECT(culprit ? culprit->kind : NULL, culprit ? play_quote(p, slice_of(culprit->name)) : NULL, 0),
 		.claims = { CLAIM(culprit ? culprit->reply->seq : 0, "stored it"),

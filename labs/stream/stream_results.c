@@ -128,8 +128,7 @@ static struct undone find_undone(const struct comparison *c, bool fired_early)
 	return (struct undone){ 0 };
 }
 
-/* The watermark that holds the window back. Or else an event of the row: one by whose value the sum is off, or the
- * latest. */
+/* The watermark that holds the window back. Or else the only event of the row by whose value the sum is off. */
 static struct finding_claim source_claim(const struct comparison *c, int lesson_rule)
 {
 	const struct stream_job *j = c->j;
@@ -139,21 +138,22 @@ static struct finding_claim source_claim(const struct comparison *c, int lesson_
 		return (struct finding_claim){ .seq = offset ? j->inputs[slowest].events[offset - 1].accepted : 0,
 			.node = slowest, .says = play_text(p, "is at watermark %lld", (long long)stream_watermark(j, &j->now,
 			slowest)) };
-	struct finding_claim latest = CLAIM(0, NULL);
-	bool explains = false;
+	const struct input_event *found = NULL;
+	int fitting = 0;
 	for (int source = 1; source < play_nodes(p); source++)
 		for (int i = 0; i < j->now.offset[source]; i++) {
 			const struct input_event *e = &j->inputs[source].events[i];
 			if (e->late || j->keys[e->key] != c->key || e->time / WINDOW * WINDOW != c->start)
 				continue;
-			bool fits = c->seen.sum == c->right.sum - e->value || c->seen.sum == c->right.sum + e->value;
-			if (fits == explains ? e->accepted > latest.seq : fits) {
-				latest = (struct finding_claim)CLAIM(e->accepted, play_text(p, "accepted the value %lld",
-					(long long)e->value));
-				explains = fits;
+			if (c->seen.sum == c->right.sum - e->value || c->seen.sum == c->right.sum + e->value) {
+				found = e;
+				fitting++;
 			}
 		}
-	return latest;
+	if (fitting != 1)
+		return (struct finding_claim)CLAIM(0, NULL);
+	return (struct finding_claim)CLAIM(found->accepted,
+		play_text(p, "accepted the value %lld", (long long)found->value));
 }
 
 /* The arrival at n1 of the one record by whose value the row is too low; or NULL. */

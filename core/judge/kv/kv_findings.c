@@ -3,6 +3,7 @@
 #include "field.h"
 #include "kit.h"
 #include "late_replies.h"
+#include "op_claims.h"
 #include "query.h"
 
 int kv_narrower_rule(struct play *p, const char *property, uint64_t since, uint64_t wrong)
@@ -72,7 +73,8 @@ struct finding_claim kv_claim(struct play *p, const struct op *op)
 	if (!op->return_seq || trace_at(play_trace(p), op->return_seq)->kind != EVENT_REPLY)
 		return (struct finding_claim)CLAIM(op->call_seq,
 			play_text(p, "did not answer %s%s", op->f, late_reply_to(p, op) ? " in time" : ""));
-	return (struct finding_claim)CLAIM(op->return_seq, kv_say_reply(p, trace_at(play_trace(p), op->return_seq)));
+	uint64_t served = op->status == OP_OK ? serving_event(p, op) : op->return_seq;
+	return (struct finding_claim)CLAIM(served, kv_say_reply(p, trace_at(play_trace(p), op->return_seq)));
 }
 
 struct finding_claim kv_wrong_claim(struct play *p, const struct op *op)

@@ -330,7 +330,7 @@ static const char *stale_entry_hint(struct play *p, const struct event *apply)
 			"raises its commit index?";
 	else if (verified.arrival)
 		rest = play_text(p, ". The leader's prev_log_index was %lld. Does a follower compare prev_log_term with its "
-			"own entry, even in a heartbeat, before it raises its commit index?", (long long)verified.prev);
+			"own entry, even in a heartbeat, and raise its commit index only if they match?", (long long)verified.prev);
 	else if (append_outcome(p, &commit) == APPEND_REJECTED)
 		rest = ". It had rejected the append_entries with that leader_commit. Does a follower raise its commit index "
 			"only after the consistency check has passed?";
@@ -364,6 +364,30 @@ static const char *misplaced_entry_hint(struct play *p, const struct event *firs
 	return hint_diagnosis(p, first->seq, second->seq, "both entries have the same term, whose leader may create only "
 		"one entry for each index. Is each entry sent, stored and applied at its own index, even after "
 		"a repeated append_entries or a snapshot?");
+}
+
+/* A leader that had the other entry may only have changed its term. */
+static bool has_created(struct play *p, int64_t index, int64_t term, int64_t other_term)
+{
+	lane_set holders = 0;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries") {
+		struct append a = append_read(p, e);
+		const struct event *end = append_term_at(&a, index) == other_term ? message_end(p, e->seq) : NULL;
+		struct append arrived = a;
+		arrived.arrival = end;
+		if (end)
+			holders |= lane_bit(e->src);
+		if (end && end->kind == EVENT_RECV && index > a.prev && append_outcome(p, &arrived) != APPEND_REJECTED)
+			holders |= lane_bit(e->dst);
+		if (a.term == term && append_term_at(&a, index) == term)
+			return !(holders & lane_bit(e->src));
+	}
+	return false;
+}
+
+bool raft_has_two_creators(struct play *p, int64_t index, int64_t term, int64_t other_term)
+{
+	return has_created(p, index, term, other_term) && has_created(p, index, other_term, term);
 }
 
 const char *raft_conflict_hint(struct play *p, const struct event *first, const struct event *second)

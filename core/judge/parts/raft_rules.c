@@ -862,6 +862,7 @@ static void begin(struct raft *r, struct play *p, enum raft_reports asked, lane_
 		r->node[i].vote = LANE_NONE;
 	applied_begin(&r->log, p);
 	r->log.explain_conflict = raft_conflict_hint;
+	r->log.has_two_creators = raft_has_two_creators;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++)
 		raft_watch(r, p, trace_at(play_trace(p), seq));
 }

@@ -379,6 +379,8 @@ static void take_entry(struct applied *a, struct play *p, const struct event *e,
 			.hint = conflict_hint(a, p, before->seq, e));
 	if (r->index <= a->entries) {
 		bool same = !known->command.s == !r->command.s && slice_eq(known->command, r->command);
+		if (same && known->term != r->term && a->has_two_creators)
+			same = !a->has_two_creators(p, r->index, known->term, r->term);
 		if (!same || known->term != r->term)
 			FAIL_AS(p, same ? &two_terms : &two_commands, .at = { known->seq, e->seq },
 				.n = { r->index, known->term, r->term }, .hint = same ? NULL : conflict_hint(a, p, known->seq, e),

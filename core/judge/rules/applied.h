@@ -38,6 +38,8 @@ struct applied {
 	bool has_foretold;           /* some entries were first known from a snapshot */
 	/* Optional: a hint for two reports that contradict each other, or NULL. */
 	const char *(*explain_conflict)(struct play *, const struct event *first, const struct event *second);
+	/* Optional: whether the leaders of these two terms each created an entry at the index. */
+	bool (*has_two_creators)(struct play *, int64_t index, int64_t term, int64_t other_term);
 };
 
 void applied_begin(struct applied *, struct play *);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "bank_unanswered.h"
+#include "carried.h"
 #include "claims.h"
 #include "field.h"
 #include "live_setup.h"
@@ -143,6 +144,16 @@ static bool take(struct play *p, const struct op *op, struct lin_op *out)
 }
 
 /* --- rules that say more than "no order" --- */
+
+static bool is_account(int64_t account)
+{
+	return account >= 0 && account < ACCOUNTS;
+}
+
+static bool is_valid_transfer(const struct lin_op *op)
+{
+	return op->f == TRANSFER && is_account(op->from) && is_account(op->key) && op->value > 0;
+}
 
 static bool is_whole(const struct lin_op *op)
 {
@@ -300,18 +311,6 @@ static void explain_by_lost_request(struct play *p, const struct lin_op *half, c
 	}
 }
 
-/* Halves of two transfers that ended after `good`, or never, add up to the difference. */
-static bool two_halves_fit(const struct lin_op *ops, size_t n, const struct lin_op *bad, uint64_t good)
-{
-	int64_t difference = llabs(missing(bad));
-	for (const struct lin_op *a = ops; a < ops + n; a++)
-		for (const struct lin_op *b = ops; a->f == TRANSFER && a->ret > good && a->call < bad->ret && b < a; b++)
-			if (b->f == TRANSFER && b->ret > good && b->call < bad->ret &&
-				(a->value + b->value == difference || llabs(a->value - b->value) == difference))
-				return true;
-	return false;
-}
-
 /* The arrival of a transfer from an account to itself, whose amount is what the read is off by; 0 if there is none. */
 static uint64_t transfer_to_itself(struct play *p, const struct lin_op *bad)
 {
@@ -378,70 +377,92 @@ static struct arrivals suspect_arrivals(struct play *p, const struct lin_op *hal
 	return (struct arrivals){ .decision = other.again ? other.decision : 0, .again = other.again };
 }
 
-/* The only account whose balance the acknowledged transfers do not explain; otherwise -1. */
-static int wrong_account(const struct lin_op *ops, size_t n, const struct lin_op *bad)
+/* Whether the transfers explain the read if only this account's balance is wrong. */
+static bool may_be_wrong(struct play *p, const struct lin_op *ops, size_t n, const struct lin_op *bad, int account)
 {
-	int64_t moved[ACCOUNTS] = { 0 };
-	int found = -1;
-	for (const struct lin_op *o = ops; o < ops + n; o++)
-		if (o->f == TRANSFER && o->call < bad->ret && !lin_is_maybe(o) && o->result) {
-			moved[o->from] -= o->value;
-			moved[o->key] += o->value;
-		}
-	for (int account = 0; account < ACCOUNTS; account++) {
-		if (bad->list[account] == START + moved[account])
+	struct unanswered_transfer *open = arena_alloc(play_arena(p), n * sizeof *open);
+	int64_t change[ACCOUNTS];
+	size_t open_n = 0;
+	for (int i = 0; i < ACCOUNTS; i++)
+		change[i] = bad->list[i] - START + (i == account ? missing(bad) : 0);
+	for (const struct lin_op *o = ops; o < ops + n; o++) {
+		if (!is_valid_transfer(o) || o->call > bad->ret || !o->result)
 			continue;
-		if (found >= 0)
-			return -1;
-		found = account;
+		if (o->ret > bad->call) {
+			open[open_n++] = (struct unanswered_transfer){ .from = (int)o->from, .to = (int)o->key, .amount = o->value };
+		} else {
+			change[o->from] += o->value;
+			change[o->key] -= o->value;
+		}
 	}
-	return found;
+	return find_possible_transfers(open, open_n, change);
 }
 
-/* How well a transfer of the right amount explains the read; higher is better. `account` is wrong_account. */
-static int fit(const struct lin_op *transfer, const struct lin_op *bad, int account)
+/* A message with the transfer's amount reached one of its participants before the read's reply. */
+static bool has_begun(struct play *p, const struct lin_op *t, const struct lin_op *bad)
 {
-	bool committed = !lin_is_maybe(transfer) && transfer->result;
-	if (account != transfer->from && account != transfer->key)
-		return committed;
-	bool lacks_half = account == (missing(bad) > 0 ? transfer->key : transfer->from);
-	return lacks_half == committed ? 3 + committed : committed ? 2 : 0;
+	lane_set nodes = lane_bit(node_of_account(p, t->from)) | lane_bit(node_of_account(p, t->key));
+	return next_carrying(p, EVENT_RECV, t->value, t->call, bad->ret, lane_bit(0), nodes) ||
+		next_carrying(p, EVENT_RECV, -t->value, t->call, bad->ret, lane_bit(0), nodes);
 }
 
-/* The sum is wrong: one half of a transfer is seen, probably of the last one that fits best. */
+/* The transfers of which a read may show one half. */
+struct candidates {
+	const struct lin_op *only; /* NULL if there are several, or none */
+	size_t n;
+	const char *list;          /* the latest ones, in words */
+};
+
+/* `accounts` has a bit for each one that may be wrong. Transfers that ended before the event `since` are left out. */
+static struct candidates candidates_for(struct play *p, const struct lin_op *ops, size_t n, const struct lin_op *bad,
+	unsigned accounts, uint64_t since)
+{
+	enum { LISTED = 3 };
+	struct candidates c = { .list = "" };
+	for (const struct lin_op *o = ops + n; o-- > ops;) {
+		if (!is_valid_transfer(o) || o->value != llabs(missing(bad)) || o->ret < since ||
+			!(accounts & (1u << o->from | 1u << o->key)) || !has_begun(p, o, bad))
+			continue;
+		const struct op *op = history_at(play_history(p), o->index);
+		c.only = c.n++ ? NULL : o;
+		if (c.n <= LISTED)
+			c.list = play_text(p, "%s%sfrom account %d to account %d at %s%s", c.list, c.n > 1 ? "; " : "", (int)o->from,
+				(int)o->key, say_time(p, op->call_ns), op->status == OP_FAILED ? ", which n1 had refused" : "");
+	}
+	return c;
+}
+
+/* The sum is wrong. A transfer is named as the cause only if no other one fits. */
 static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t n, const struct lin_op *bad)
 {
-	const struct lin_op *half = NULL, *later = NULL;
-	uint64_t good = 1, kill = 0, matches = 0;
-	int account = wrong_account(ops, n, bad);
+	const struct lin_op *later = NULL;
+	uint64_t good = 1, kill = 0;
+	unsigned accounts = 0;
 	for (const struct lin_op *o = ops; o < ops + n; o++) {
-		if (o->f == TRANSFER && o->call < bad->ret && o->value == llabs(missing(bad))) {
-			matches++;
-			int score = fit(o, bad, account);
-			half = !half || (score && score >= fit(half, bad, account)) ? o : half;
-		}
 		good = is_whole(o) && o->ret < bad->call && missing(o) == 0 ? o->ret : good;
 		later = is_whole(o) && o->call > bad->ret && missing(o) == 0 ? o : later;
 	}
-	if (half && half->ret < good && two_halves_fit(ops, n, bad, good)) /* the total was right after this one */
-		half = NULL;
+	for (int i = 0; i < ACCOUNTS; i++)
+		accounts |= may_be_wrong(p, ops, n, bad, i) ? 1u << i : 0;
+	struct candidates found = candidates_for(p, ops, n, bad, accounts ? accounts : ~0u, good);
+	if (!found.n) /* a late message can repeat a transfer that was whole at the last correct total */
+		found = candidates_for(p, ops, n, bad, accounts, 0);
+	const struct lin_op *half = found.only;
+	bool is_unique = half && half->value != START; /* messages with that amount are then about this transfer */
 	if (half && later)
 		explain_by_lost_request(p, half, bad);
 	const struct history *h = play_history(p);
 	const struct op *read = history_at(h, bad->index), *of = half ? history_at(h, half->index) : read;
-	uint64_t invalid = half ? 0 : transfer_to_itself(p, bad);
+	uint64_t invalid = found.n ? 0 : transfer_to_itself(p, bad);
 	struct arrivals got = later ? (struct arrivals){ 0 } : suspect_arrivals(p, half, bad);
 	const char *foreign = !got.foreign ? "" : play_text(p, "while %s had this transfer prepared, it got the decision "
 		"on another. Does it compare the IDs? If so, ", play_node_name(p, trace_at(play_trace(p), got.foreign)->dst));
 	const char *property = later ? "isolation" : "atomicity";
 	const char *crash = say_crash(p, half ? half->call : good, bad->ret, &kill);
-	const char *who = !half ? crash : play_text(p,
-		". The difference matches %sthe transfer from account %d to account %d at %s%s%s",
-		matches > 1 ? "several transfers, such as " : "",
-		(int)half->from, (int)half->key, say_time(p, of->call_ns), of->status == OP_FAILED ? ", which n1 had refused" :
-			"",
-		crash);
-	bool lacks_local_half = half && fit(half, bad, account) == 4 && !kill && !got.foreign &&
+	const char *who = !found.n ? crash : play_text(p, ". The difference matches %s %s%s",
+		half ? "the transfer" : play_text(p, "%zu transfers, the latest first:", found.n), found.list, crash);
+	int account = !half ? 0 : (int)(missing(bad) > 0 ? half->key : half->from);
+	bool lacks_local_half = half && of->status == OP_OK && accounts == 1u << account && !kill && !got.foreign &&
 		node_of_account(p, half->from) == node_of_account(p, half->key);
 	const char *suspect = !lacks_local_half ? foreign : play_text(p, "%s stores both accounts, and only account %d lacks "
 		"its change. Does it keep both changes of one transaction? If so, ",
@@ -453,17 +474,17 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 		.seen = play_text(p,
 			"the total is %lld too %s: %s%s%s", llabs(missing(bad)), missing(bad) > 0 ? "low" : "high",
 			say_answer(p, read), who, later ? ". A later read has the correct total" : ""),
-		.hint = !half && suspect_malformed(p, ANY_LANE, 1, bad->ret) ? ODD :
+		.hint = !found.n && suspect_malformed(p, ANY_LANE, 1, bad->ret) ? ODD :
 			later ? "are both accounts locked against reads and other transfers from the yes vote until the decision?" :
 			play_text(p, "%swhich changes did n1 send for %s, and which did each participant apply? Did all act on the "
 				"same decision, exactly once?%s",
-				suspect, half ? "this transfer" : "the transfers since the last correct total",
+				suspect, half ? "this transfer" : found.n ? "these transfers" : "the transfers since the last correct total",
 				blamed_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
 				" Were the votes and the decision saved before they were sent, each in one write, and "
 				"recovered unchanged?" : ""),
 		.property = invalid ? "input validation" : property,
-		.subject = SUBJECT("transfer", play_text(p, "of %lld", llabs(missing(bad))),
-			of->call_seq),
+		.subject = SUBJECT(is_unique ? "transfer of" : "transfer",
+			play_text(p, is_unique ? "%lld" : "of %lld", llabs(missing(bad))), half ? of->call_seq : 0),
 		.claims = { CLAIM(half && of->answer.n ? of->return_seq : 0,
 			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"),
 			CLAIM(invalid, "got it, with from = to"), CLAIM(got.prepare, "got its prepare"),
@@ -653,11 +674,6 @@ bool bank_has_participants(struct play *p)
 bool bank_has_usual_nodes(struct play *p)
 {
 	return play_nodes(p) == play_lab(p)->tests[0].nodes;
-}
-
-static bool is_account(int64_t account)
-{
-	return account >= 0 && account < ACCOUNTS;
 }
 
 void bank_live_request(struct play *p, struct op *op)

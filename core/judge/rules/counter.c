@@ -143,6 +143,7 @@ struct guess {
 	enum counter_wrong wrong;
 	const struct op *add;
 	struct counter_story story;
+	bool has_rival; /* an add of another amount fits as well */
 };
 
 static int rule_of(struct play *p, const struct counter *c, enum counter_wrong wrong, const struct op *read,
@@ -217,29 +218,26 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 			g->story.more ? ". " : "", g->story.more ? g->story.more : ""),
 		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = violation_ns(g->wrong, read, g->add),
 		.property = properties[g->wrong], .lesson_rule = rule_of(p, c, g->wrong, read, g->add),
-		.subject = SUBJECT("add of", play_text(p, "%lld", (long long)g->add->value), g->add->call_seq),
+		.subject = SUBJECT("add of", play_text(p, "%lld", (long long)g->add->value), is_known ? g->add->call_seq : 0),
 		.claims = { claim_of_add(g->add), CLAIM_WRONG(read->return_seq, counted[g->wrong]) } };
-	if (!is_known)
-		f.claims[0].says = "handled one such add";
-	add_story(&f, &g->story);
+	if (is_known)
+		add_story(&f, &g->story);
+	else
+		f.claims[0].seq = 0;
 	blame(p, c, g->wrong, read, g->add, &f);
-	(play_fail_ops)(p, (const struct op *const[]){ read, g->add }, 2, f);
+	(play_fail_ops)(p, (const struct op *const[]){ read, g->add }, is_known ? 2 : 1, f);
 }
 #define fail_guess(p, ...) fail_guess(CHECK_HERE(p), __VA_ARGS__)
 
-/* Of the rejected adds that the read may have counted, the first that the trace follows to the counter; or any. */
+/* Of the rejected adds that the read may have counted, the first that the trace follows to the counter; or NULL. */
 static const struct op *rejected_example(struct play *p, const struct counter *c, const struct op *read)
 {
-	const struct op *example = NULL;
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *add = history_at(play_history(p), i);
-		if (share_of(c, add, read) != SHARE_REFUSED)
-			continue;
-		if (c->story(p, COUNTER_REFUSED, read, add).evidence[0])
+		if (share_of(c, add, read) == SHARE_REFUSED && c->story(p, COUNTER_REFUSED, read, add).evidence[0])
 			return add;
-		example = add;
 	}
-	return example;
+	return NULL;
 }
 
 /* No single add explains the value. */
@@ -286,9 +284,11 @@ static void consider(struct play *p, const struct counter *c, const struct op *r
 	int64_t off = off_by(read, s), once = wrong == COUNTER_LOST ? -add->value : add->value;
 	if (!reaches(s, off - once))
 		return;
-	struct guess g = { wrong, add, c->story(p, wrong, read, add) };
+	struct guess g = { .wrong = wrong, .add = add, .story = c->story(p, wrong, read, add) };
 	if (g.story.score > best->story.score)
 		*best = g;
+	else if (best->add && g.story.score == best->story.score && add->value != best->add->value)
+		best->has_rival = true;
 }
 
 /* With many pending adds there are so many possible sums that some add fits the difference by coincidence. */
@@ -313,7 +313,8 @@ static _Noreturn void fail_value(struct play *p, const struct counter *c, const 
 		const struct op *add = history_at(h, i);
 		enum share share = share_of(c, add, read);
 		if (share == SHARE_ACKED && c->predates && c->predates(p, read, add))
-			fail_guess(p, c, read, s, &(struct guess){ COUNTER_LOST, add, c->story(p, COUNTER_LOST, read, add) });
+			fail_guess(p, c, read, s,
+				&(struct guess){ .wrong = COUNTER_LOST, .add = add, .story = c->story(p, COUNTER_LOST, read, add) });
 		if (share == SHARE_REFUSED)
 			consider(p, c, read, s, add, COUNTER_REFUSED, &best);
 		if (share == SHARE_ACKED || share == SHARE_OPEN)
@@ -321,7 +322,7 @@ static _Noreturn void fail_value(struct play *p, const struct counter *c, const 
 		if (share == SHARE_ACKED)
 			consider(p, c, read, s, add, COUNTER_LOST, &best);
 	}
-	if (best.add && (best.story.score >= COUNTER_SCORE_SURE || !may_fit_at_random(p, c, read, s)))
+	if (best.add && (best.story.score >= COUNTER_SCORE_SURE || (!best.has_rival && !may_fit_at_random(p, c, read, s))))
 		fail_guess(p, c, read, s, &best);
 	fail_several(p, c, read, s);
 }

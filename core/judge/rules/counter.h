@@ -23,7 +23,7 @@ struct counter_story {
 	int score;             /* how well the trace agrees; 0: it does not. The best one is told */
 	const char *more;      /* a sentence that follows what was seen; NULL: none */
 	uint64_t evidence[6];  /* places in the trace, in order */
-	struct finding_claim claims[3]; /* what the nodes did with the add */
+	struct finding_claim claims[6]; /* what the nodes did with the add */
 };
 
 struct counter {

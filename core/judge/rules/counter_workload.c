@@ -112,16 +112,6 @@ static bool has_decrements(struct play *p)
 	return false;
 }
 
-/* The last decrement that the read must count; or NULL. */
-static const struct op *last_decrement(struct play *p, const struct op *read)
-{
-	const struct op *last = NULL;
-	FOR_OPS(add, p, NULL)
-		if (is_add(add) && add->value < 0 && must_count(read, add))
-			last = add;
-	return last;
-}
-
 /* Whether the value would be possible if decrements could be lost. `deltas` is scratch space. */
 static bool fits_without_decrements(struct play *p, const struct op *read, struct counter_delta *deltas)
 {
@@ -162,10 +152,8 @@ static void need_sum(struct play *p, const struct op *read, struct counter_delta
 	int64_t value = value_of(p, read);
 	if (counter_sums_contain(&s, value))
 		return;
-	const struct op *lost = value > s.most && fits_without_decrements(p, read, scratch) ?
-		last_decrement(p, read) : NULL;
 	const char *left_out = NULL;
-	if (lost)
+	if (value > s.most && fits_without_decrements(p, read, scratch))
 		left_out = fits_increments(p, read, scratch) ? "all" : "some";
 	const char *why = !read->final ? "the adds that this node has acknowledged, and any that could have reached it" :
 		s.least == s.most ? "the sum of all acknowledged adds" :
@@ -178,9 +166,7 @@ static void need_sum(struct play *p, const struct op *read, struct counter_delta
 			value > s.least && value < s.most ? ", which no combination of these adds produces" : ""),
 		.property = read->final ? "counter convergence" : "counter semantics",
 		.subject = SUBJECT("request", read->f, read->call_seq),
-		.claims = { CLAIM(lost ? lost->return_seq : 0,
-				play_text(p, "acknowledged %+lld", lost ? (long long)lost->value : 0)),
-			claim_wrong_result(p, read, "value") });
+		.claims = { claim_wrong_result(p, read, "value") });
 }
 
 /* --- all reads --- */

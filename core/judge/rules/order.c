@@ -6,11 +6,13 @@
 #include "kit.h"
 #include "live_check.h"
 #include "live_registers.h"
+#include "op_claims.h"
 #include "order_cause.h"
 #include "register_scan.h"
 #include "suspects.h"
 
 enum { CORE_SHOWN = 6, ANSWERED = 50 /* percent */ };
+enum { SMALLEST_TRACEABLE = 100 }; /* smaller numbers occur in messages for other reasons */
 
 /* The node was down when it was asked: nothing can have happened. */
 static bool has_arrived(struct play *p, const struct op *op)
@@ -77,7 +79,7 @@ static struct finding_claim claim_of(struct play *p, const struct object *o, con
 	if (op->status == OP_OK)
 		shown.ret = op->return_seq;
 	(o->key ? o->model->part : o->model)->show_op(&b, &shown);
-	struct finding_claim claim = { .seq = op->return_seq ? op->return_seq : op->call_seq, .is_wrong = is_wrong,
+	struct finding_claim claim = { .seq = serving_event(p, op), .is_wrong = is_wrong,
 		.says = play_text(p, "%s %s", lin_is_maybe(&shown) ? "received" : "served", buf_cstr(&b)) };
 	buf_done(&b);
 	return claim;
@@ -111,6 +113,18 @@ static const char *tell(struct play *p, const struct object *o, const struct ord
 		order_tell(play_arena(p), c->kind, texts, n));
 }
 
+/* If one node served both, the first message that brought it the stale read's value after the update; otherwise 0. */
+static uint64_t return_of_old_value(struct play *p, const struct op *update, const struct op *read)
+{
+	int64_t value = field_int_or(read->answer, "value", 0);
+	int server = trace_at(play_trace(p), serving_event(p, read))->src;
+	if (value < SMALLEST_TRACEABLE || server != trace_at(play_trace(p), serving_event(p, update))->src)
+		return 0;
+	const struct event *e = next_carrying(p, EVENT_RECV, value, update->return_seq, read->call_seq, ANY_LANE,
+		lane_bit(server));
+	return e ? e->seq : 0;
+}
+
 static _Noreturn void fail_broken(struct play *p, const struct object *o, const struct order_cause *c)
 {
 	const struct lin_op *one = &c->update, *last = &c->last;
@@ -120,6 +134,7 @@ static _Noreturn void fail_broken(struct play *p, const struct object *o, const 
 	struct finding_claim old = CLAIM(0, "");
 	if (c->kind == ORDER_STALE && !c->is_initial)
 		old = claim_of(p, o, &c->first, false);
+	uint64_t returned = old.seq && !kill ? return_of_old_value(p, op, then) : 0;
 	FAIL_OPS(p, OPS(op, then), .rule = "linearizability: an acknowledged operation takes effect",
 		.kind = FINDING_SAFETY, .expected = "every reply reflects the operations that completed before it",
 		.seen = tell(p, o, c, crash),
@@ -127,16 +142,18 @@ static _Noreturn void fail_broken(struct play *p, const struct object *o, const 
 			"what became of the missed update at the node that sent the last reply? Was that update durable when it "
 			"was acknowledged, or did a node undo it during recovery? If a node recovered it as still pending, did the "
 			"last operation wait for it?" :
+			returned ? hint_diagnosis(p, returned, 0, "the node that served both got the old value in between. Can an "
+				"old message overwrite a newer value?") :
 			"the last reply ignores the update before it. Which node sent that reply, and was its state up to date?",
 		.evidence = { kill ? kill : old.seq, kill ? old.seq : 0 },
 		.property = "linearizability", .subject = subject_of(p, o, last),
-		.claims = { old, claim_of(p, o, one, false), CLAIM(kill, "crashed"), claim_of(p, o, last, true) });
+		.claims = { old, claim_of(p, o, one, false), CLAIM(kill, "crashed"),
+			CLAIM(returned, "got the old value"), claim_of(p, o, last, true) });
 }
 
 /* The first message in which the node passed on the value of a request before it replied; 0: none. */
 static uint64_t passed_on(struct play *p, const struct op *op)
 {
-	enum { SMALLEST_TRACEABLE = 100 }; /* smaller numbers occur in messages for other reasons */
 	int64_t value = field_int_or(op->request, "value", 0);
 	const struct event *e = value < SMALLEST_TRACEABLE ? NULL :
 		next_carrying(p, EVENT_SEND, value, op->call_seq, op->return_seq, lane_bit(op->node), ANY_LANE);

@@ -1,5 +1,6 @@
 #include "op_claims.h"
 
+#include "body_text.h"
 #include "field.h"
 #include "late_replies.h"
 
@@ -59,5 +60,43 @@ struct finding_claim claim_wrong_result(struct play *p, const struct op *op, con
 {
 	struct finding_claim claim = claim_result(p, op, key);
 	claim.is_wrong = true;
+	claim.seq = op && op->status == OP_OK ? serving_event(p, op) : claim.seq;
 	return claim;
+}
+
+static bool is_or_wraps(struct slice message, struct slice body)
+{
+	struct slice key, value;
+	for (size_t pos = 0; json_member_next(message, &pos, &key, &value);)
+		if (body_is_object(value) && body_hash(value) == body_hash(body))
+			return true;
+	return body_hash(message) == body_hash(body);
+}
+
+/* A node that asks several others at once decides itself what to reply. */
+static bool is_sent_to_several(struct play *p, const struct event *sent, uint64_t since, uint64_t until)
+{
+	for (uint64_t seq = since; seq < until; seq++) {
+		const struct event *e = trace_at(p->trace, seq);
+		if (e->kind == EVENT_SEND && e->src == sent->src && e->cause == sent->cause && e->type == sent->type &&
+			e->dst != sent->dst)
+			return true;
+	}
+	return false;
+}
+
+uint64_t serving_event(struct play *p, const struct op *op)
+{
+	if (!op->return_seq)
+		return op->call_seq;
+	const struct event *reply = trace_at(p->trace, op->return_seq);
+	while (reply->cause > op->call_seq && trace_at(p->trace, reply->cause)->kind == EVENT_RECV) {
+		const struct event *answer = trace_message(p->trace, trace_at(p->trace, reply->cause)->msg);
+		const struct event *asked = answer ? trace_request(p->trace, answer) : NULL;
+		if (!asked || asked->seq < op->call_seq || !lane_is_node(&p->lanes, answer->src) ||
+			!is_or_wraps(answer->text, op->answer) || is_sent_to_several(p, asked, op->call_seq, reply->seq))
+			break;
+		reply = answer;
+	}
+	return reply->seq;
 }

@@ -15,7 +15,10 @@ struct finding_subject subject_in_request(struct play *, const struct op *, cons
 struct finding_claim claim_write(struct play *, const struct op *write, const char *key);
 /* "returned 5", "replied with error 11" or "did not reply". A NULL operation gives no claim. */
 struct finding_claim claim_result(struct play *, const struct op *, const char *key);
-/* The same, as the claim that breaks the rule. */
+/* The same, as the claim that breaks the rule. A node that only relayed the result does not get it. */
 struct finding_claim claim_wrong_result(struct play *, const struct op *, const char *key);
+
+/* The operation's reply, or else its request. If nodes only relayed that reply, the message in which it began. */
+uint64_t serving_event(struct play *, const struct op *);
 
 #endif

@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+"""A verdict names only what the trace convicts, and `look` shows the messages that carry its subject."""
+import json
+import re
+import sys
+
+from harness import ROOT, Case, main
+
+sys.path.insert(0, str(ROOT / "tests/labs"))
+from disguises import header
+from recorded_seeds import seed_of
+
+
+class Suspects(Case):
+    env = {"COLUMNS": "200", "DLAB_RERUN": "0", "PYTHONPATH": str(ROOT / "core/sdk/python")}
+
+    def fail_test(self, lab, test, seed, node):
+        """Returns the verdict, and keeps its finding and its events."""
+        verdict = self.dlab("test", lab, "-t", test, "--seed", seed, "-j", 1, "--no-shrink", "--json", "out.json",
+                            "--", sys.executable, node, status=1)
+        self.run_report = json.loads((self.work / "out.json").read_text())["tests"][0]["runs"][0]
+        self.finding = self.run_report["explanation"]["finding"]
+        return verdict
+
+    def fail_wrong(self, name):
+        node = ROOT / f"tests/wrong/{name}.py"
+        return self.fail_test(node.parent.name, header(node, "test").split()[0], seed_of(node), node)
+
+    def fail_changed(self, lab, test, seed, line, added):
+        """The reference, with more code after a line."""
+        source = (ROOT / f"solutions/{lab}/python/{lab}.py").read_text()
+        changed, count = re.subn(rf"^( *){re.escape(line)}$", rf"\g<0>\n\1{added}", source, flags=re.M)
+        self.assertEqual(count, 1)
+        (self.work / "node.py").write_text(changed)
+        return self.fail_test(lab, test, seed, "node.py")
+
+    def claims(self, words):
+        return [claim for claim in self.finding["claims"] if words in claim["says"]]
+
+    def events(self):
+        return {event["seq"]: event for event in map(json.loads, self.dlab("replay --json --all").splitlines())}
+
+    def test_a_relay_has_not_served_the_read(self):
+        self.fail_wrong("shard/applies_old_transfer")
+        events = self.events()
+        for claim in self.claims("served"):
+            self.assertNotRegex(events[events[claim["seq"]]["cause"]]["type"], "_ok$")
+        self.assertRegex(self.dlab("replay --steps"), r"<- n\d+ +take ")
+
+    def test_a_wrong_total_follows_its_transfer_to_each_participant(self):
+        self.fail_wrong("two-phase-commit/applies_twice")
+        self.assertRegex(self.run_report["seen"], "matches the transfer from")
+        look = self.dlab("replay --steps")
+        number = re.search(r"decide number=(\d+) .*got a second decide", look)[1]
+        self.assertEqual(len(set(re.findall(rf"(n\d) <- n1 +decide number={number}", look))), 2, look)
+
+    def test_two_leaders_create_different_no_ops(self):
+        verdict = self.fail_changed("raft", "elect-stale-leader", 1, "answer.update(self.conflict(prev))",
+                                    'self.follow_commit(body["leader_commit"], self.last_index())')
+        self.assertEqual(len(self.claims("applied a no-op")), 2)
+        self.assertIn("commit index", verdict.unwrapped)
+
+    def test_a_label_without_an_event_names_its_subject(self):
+        verdict = self.fail_wrong("reconcile/merges_list")
+        self.assertIn("[n2 never reconciled deployment web]", verdict)
+        self.assertEqual([self.events()[seq]["type"] for seq in self.run_report["evidence"]][-1], "delete_ok")
+
+    def test_every_copy_of_an_add_is_shown(self):
+        forget = '[seen.pop(key) for key in list(seen) if key[:2] == request["key"][:2]]'
+        counts = []
+        for seed in range(1, 7):
+            self.fail_changed("exactly-once", "loss", seed, 'value += request["delta"]', forget)
+            if copies := re.search(r"n1 received (\d) messages", self.run_report["seen"]):
+                counts.append(int(copies[1]))
+                self.assertEqual(len(self.claims("received")), min(counts[-1], 5))
+        self.assertGreater(max(counts), 2)
+
+
+if __name__ == "__main__":
+    main()
