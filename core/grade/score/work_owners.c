@@ -1,6 +1,7 @@
 #include "work_owners.h"
 
 #include "identity.h"
+#include "lateness.h"
 #include "person_name.h"
 #include "semester_attempts.h"
 #include "semester_rosters.h"
@@ -35,7 +36,7 @@ static int open_earlier_term(struct semester *earlier, struct err *e)
 	if (semester_rosters_load(earlier, &(struct semester_inputs){ 0 }, e) != 0)
 		return -1;
 	semester_attempts_find(earlier);
-	return 0;
+	return lateness_resolve(earlier, e);
 }
 
 /* "" without a group. */
@@ -54,13 +55,17 @@ static const json_t *earlier_row(const struct comparison *c, const json_t *row)
 	return at == PERSON_NONE ? NULL : c->earlier->student[at].lab[c->lab].roster_row;
 }
 
+/* A team that has an extension is still expected to have work, so its members' scores depend on it too. */
 static void find_teams_with_work(struct comparison *c)
 {
-	for (size_t i = 0; c->lab < c->earlier->labs_n && i < c->earlier->students_n; i++) {
+	if (c->lab == c->earlier->labs_n || !json_object_size(c->earlier->lab[c->lab].latest))
+		return;
+	for (size_t i = 0; i < c->earlier->students_n; i++) {
 		const struct student_lab *s = &c->earlier->student[i].lab[c->lab];
-		if (s->team && s->attempts_n && *team_key(c, s->roster_row))
-			json_object_set_new_nocheck(c->teams_with_work, team_key(c, s->roster_row),
-				json_boolean(s->attempt[0]->members_n > 1));
+		const char *team = s->team ? team_key(c, s->roster_row) : "";
+		if (*team && (s->attempts_n || (s->extension.at_s && !json_get(c->teams_with_work, team))))
+			json_object_set_new_nocheck(c->teams_with_work, team,
+				json_boolean(s->attempts_n && s->attempt[0]->members_n > 1));
 	}
 }
 

@@ -471,11 +471,9 @@ struct entry_doubt {
 static void doubt_entry(struct entry_doubt *d, const char *facts, const char *detail)
 {
 	struct checker *c = d->checker;
-	const struct student *s = &c->term->student[d->student];
 	struct student_result *row = row_of(c->results, d->student);
-	const char *text = arena_printf(c->arena, "%s %s", student_id(s), facts);
 	const char *key = arena_printf(c->arena, "%s %s %016llx", c->term->lab[d->lab].name, d->code,
-		(unsigned long long)hash_bytes(0, text, strlen(text)));
+		(unsigned long long)hash_bytes(0, facts, strlen(facts)));
 	if (!row || row->exempt || is_confirmed(c, (struct hold){ d->code, key, row, CONFIRM_ALL, NULL }))
 		return;
 	row->held = d->problem;
