@@ -217,7 +217,7 @@ class Teams(OverdueTest):
         self.push()
         self.assertEqual((canvas.scores, self.term("one")), ({101: 9, 102: 9}, {"s101": "9", "s102": "9"}))
         self.adjust("s102,one,,-5,alone")
-        self.assertEqual(self.term("one"), {"s101": "9", "s102": "5"})
+        self.assertEqual(self.term("one"), {"s101": "9", "s102": "4"})
 
     def test_an_excused_member_does_not_hold_back_the_team(self):
         canvas = self.open([101, 102], groups={101: 1, 102: 1})

@@ -287,6 +287,9 @@ class RandomTerms(TermTest):
         self.assertEqual({key: cell for key, cell in self.reported.items() if cell != "not graded"},
                          self.model.scores(), said)
         self.note(Run(), said).merged = runs[:1]
+        for name in {name for name, _ in in_conflict}:
+            self.assertIn("held", self.term(name).values())
+            self.dlab("--labs", name, "--confirm", "merge-conflict", status=(0, 3))
         return self.undo() if self.rng.random() < 0.3 else self.submit()
 
     def note(self, run, said):
@@ -294,9 +297,18 @@ class RandomTerms(TermTest):
         run.number = (re.findall(r"This was run (\d+)", said) or [None])[0]
         return run
 
+    def provisional_score(self, student, name):
+        [row] = [row for row in self.rows("grades.csv") if row["submission"] == self.term("folder")[student]]
+        self.assertEqual((row[name], row["total"]), ("", ""))
+        return re.search(rf"{name} ([\d.]+) ", row["held"])[1]
+
     def read_scores(self):
-        return {(re.match(r"\w+", student)[0], name): cell for name in DUE if name in self.rows("term.csv")[0]
+        return {(re.match(r"\w+", student)[0], name): self.provisional_score(student, name) if cell == "held" else cell
+                for name in DUE if name in self.rows("term.csv")[0]
                 for student, cell in self.term(name).items() if cell not in ("missing", "not due")}
+
+    def held(self, name):
+        return {re.match(r"\w+", student)[0] for student, cell in self.term(name).items() if cell == "held"}
 
     def check(self, said, about):
         before, shown, facts = self.reported, self.read_scores(), self.model.facts()
@@ -318,7 +330,8 @@ class RandomTerms(TermTest):
                      for email in row[column].split("; ") if email]
             self.assertEqual(len(cells), len(dict(cells)), table)
             for (student, name), score in scores.items():
-                self.assertEqual(dict(cells).get(student, {}).get(name, score), score, table)
+                right = "" if student in self.held(name) else score
+                self.assertEqual(dict(cells).get(student, {}).get(name, right), right, table)
             if table == "grades.csv":
                 self.assertEqual(set(dict(cells)), {student for student, _ in scores}, said + self.output(table))
         self.check_export(said, scores)
