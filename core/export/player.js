@@ -304,9 +304,14 @@
 
   /* --- one event: all of it, and what led to it --- */
 
+  /* Numbers pass through as marked strings, because a JavaScript number would round a 64-bit ID. */
   function pretty(text) {
+    const mark = (token) => (token[0] === '"' ? `"s${token.slice(1)}` : `"n${token}"`);
+    const unmark = (token) => (token[1] === "s" ? `"${token.slice(2)}` : token.slice(2, -1));
     try {
-      return JSON.stringify(JSON.parse(text), null, 2);
+      JSON.parse(text);
+      const marked = text.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, mark);
+      return JSON.stringify(JSON.parse(marked), null, 2).replace(/"(?:[^"\\]|\\.)*"/g, unmark);
     } catch {
       return text;
     }

@@ -146,6 +146,17 @@ def hostile_texts_do_nothing(browser, folder):
     need([url for url in asked if not url.startswith("file:")] == [], "it asked for", asked)
 
 
+def numbers_keep_their_digits(browser, folder):
+    said = 'n1 echo echo={"id":7545552896000000001,"7":["n1",-1.50e+3]}\nquit\n'
+    browser.open(page_of(folder, "digits.html", "run", "echo", "-n", 1, "-f", "sim", said=said))
+    shown = ""
+    browser.key("Home")
+    while '"echo"' not in shown and place(browser) < last(browser):
+        browser.key("ArrowRight")
+        shown = browser.run("document.querySelector('#event pre').textContent")
+    need('"id": 7545552896000000001' in shown and '"7": [' in shown and '"n1",' in shown, shown)
+
+
 def a_measured_run_shows_its_queues(browser, folder):
     """The node handles one of the eight requests, and the last may not have reached its queue yet."""
     browser.open(page_of(folder, "bench.html", *"bench echo -n 1 -c 8 --for 300ms -j 1".split()))
@@ -160,7 +171,7 @@ def a_measured_run_shows_its_queues(browser, folder):
 
 
 CHECKS = [opens_at_the_evidence, the_picture_marks_the_failure, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged,
-          finds, is_small, hostile_texts_do_nothing, a_measured_run_shows_its_queues]
+          finds, is_small, hostile_texts_do_nothing, numbers_keep_their_digits, a_measured_run_shows_its_queues]
 
 
 def main():
