@@ -25,6 +25,7 @@ FILES = {"grade.json": '{"labs": {"echo": 40}, "late": {"off_a_day": 10, "free_d
          "history.jsonl": '{"process": 1, "type": "invoke", "f": "read", "value": null}\n'
                           '{"process": 1, "type": "ok", "f": "read", "value": 1}\n'}
 ATTACK = "load on\ngo 300\nisolate n3\nn1 cp_write value=77\nload off\nn3 cp_read\nsave attack.scenario\n"
+SLOW_RUN = "slow n1 10ms\nload 4\ngo 100\n"
 UNREPLICATED = """import json, sys
 value = 0
 for line in sys.stdin:
@@ -142,6 +143,8 @@ def record(tree):
     save_attack(tree / "build/dlab")
     if "--data" in commands["run"]:
         save_data(tree)
+    if "bench" in commands:
+        run(tree / "build/dlab", *"run echo -f sim -n 1 --store slow.db".split(), typed=SLOW_RUN)
     labs = json.loads(old("list --json", "python"))["labs"]
     Path("interface.json").write_text(json.dumps({
         "commands": commands, "demos": listed(old("demo")),

@@ -213,5 +213,13 @@ class Eleventh(Tenth):
             eventually(lambda: messages() == list(NUMBERS), lambda: f"all messages, not {messages()}")
 
 
+class Twelfth(Eleventh):
+    commit = "3b1a50e2"
+
+    def test_run_with_a_slow_node(self):
+        events = map(json.loads, self.dlab("export slow.db --as json", cwd=self.folder).splitlines())
+        self.assertLessEqual({"queue", "cost"}, {event.get("kind") for event in events})
+
+
 if __name__ == "__main__":
     main()

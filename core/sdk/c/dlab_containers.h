@@ -120,7 +120,7 @@ struct dlab_map_entry {
 };
 
 struct dlab_map {
-	struct dlab_map_entry *entry; /* sorted by key. Adding or removing one moves the others, so keep no pointer to one */
+	struct dlab_map_entry *entry; /* sorted by key. Adding or removing one moves the others, so keep no pointers */
 	size_t n, capacity;
 };
 
