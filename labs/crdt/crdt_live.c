@@ -65,8 +65,11 @@ static void take_text(struct play *p, struct op *op)
 	op->key = field_int_or(op->request, "index", -1);
 	if (!is_update(p, op, (op_is(op, "insert") || op_is(op, "delete")) && op->key >= 0) || op_is(op, "delete"))
 		return;
-	op->value = count_in(p, word);
-	live_need_unique(p, op, play_text(p, "the word \"%s\"", word));
+	if (live_is_unique(p, op, word))
+		op->value = count_in(p, word);
+	else
+		live_exclude(p, op, play_text(p, "two requests have the word \"%s\", and the checker cannot tell their effects "
+			"apart", word));
 }
 
 /* A read that repeats its node's previous read shows nothing new, and the checkers compare all pairs of reads. */

@@ -54,16 +54,16 @@ static void take_request(struct play *p, struct op *op)
 	struct overlay *o = PLAY_STATE(p, struct overlay);
 	int64_t id = field_int_or(op->request, "id", -1);
 	const char *name = play_node_name(p, op->node);
+	int peer = lane_find(play_lanes(p), slice_of(json_get_string(play_json(p, op->request), "via", name)));
+	lane_set known = o->members | lane_bit(op->node);
 	if (op_is(op, "join") && !may_take(o, op->node, id)) {
 		live_exclude(p, op, play_text(p, "%s has joined with a second ID, or one that is taken or too large", name));
+	} else if (op_is(op, "join") && lane_is_node(play_lanes(p), peer) && !(known & lane_bit(peer))) {
+		live_exclude(p, op, play_text(p, "%s has joined through a node without an ID", name));
 	} else if (op_is(op, "join")) {
 		o->id[op->node] = (int)id;
 		o->ever_joined |= lane_bit(op->node);
 		o->members |= lane_bit(op->node);
-		const char *via = json_get_string(play_json(p, op->request), "via", name);
-		int peer = lane_find(play_lanes(p), slice_of(via));
-		if (lane_is_node(play_lanes(p), peer) && !(o->members & lane_bit(peer)))
-			play_unknown(p, play_text(p, "%s has joined through a node without an ID", name));
 	} else if (!(o->members & lane_bit(op->node))) {
 		live_exclude(p, op, op_is(op, "inspect") ? NULL : play_text(p, "%s got a request before its join", name));
 	}

@@ -494,7 +494,7 @@ void lock_live_request(struct play *p, struct op *op)
 	op->key = name ? live_index_of(p, name) : 0;
 	op->value = field_int_or(op->request, "token", NO_TOKEN);
 	if (op->key >= LOCKS)
-		play_unknown(p, play_text(p, "the checker can follow only %d locks", LOCKS));
+		live_exclude(p, op, play_text(p, "the checker can follow only %d locks", LOCKS));
 }
 
 /* A refused write proves nothing, because an earlier one may have had a token that no node holds. */

@@ -80,6 +80,14 @@ def a_doubt_covers_one_key_and_names_its_request(first, second):
     assert said[-1].startswith("Rule broken"), said
 
 
+def a_refused_request_stops_no_check(lab, number):
+    _, node, ordinary, attack, *options = PLANTED[number]
+    refused = [f"n1 {line} refuse=true" for line in REFUSED[lab]]
+    said = notices(lab, node, [*ordinary, *refused, *attack.split(";")], *options)
+    assert len(said) == len(notices(lab, node, [*ordinary, *attack.split(";")], *options)), said
+    assert said[-1].startswith("Rule broken"), said
+
+
 def a_rounded_number_is_no_violation():
     rounds = ("import dlab; n, s = dlab.Node(), {};"
               "n.on('%s', lambda m: (s.update(v=int(float(m['body']['value']))), n.reply(m, dict(type='%s_ok'))));"
@@ -111,6 +119,11 @@ PLANTED = [
      'n1 txn txn=[["w",1,5],["w",2,6]];kill n1;start n1;go 100;n1 txn txn=[["r",1,null]]', "-n", 1,
      "--set", "isolation=strict-serializable"),
 ]
+# Each would stop or limit the check of its lab's planted bug, if a node executed it.
+REFUSED = {"raft-kv": ["write key=1 value=null", 'read key="1"', "write key=1 value=2 create_if_not_exists=true",
+                       "write key=1 value=3 session=s seq=1"],
+           "kafka": ["send key=a msg=6 producer=shop seq=1", "send key=a msg=6 producer=shop seq=200"],
+           "txn": ['txn txn=[["w",1,7],["w",1,7]]']}
 DOUBTS = [("write key=1 value=1", 'cas key=1 from="1" to=2'), ("write key=1 value=1", 'read key="1"'),
           ("write key=1 value=1", "cas key=1 from=true to=2"), ("write key=1 value=1", "write key=1 value=null")]
 
@@ -118,4 +131,6 @@ if __name__ == "__main__":
     run_functions([*((correct_nodes_pass, lab) for lab in ("raft-kv", "paxos", "vr", "zab", "kafka")),
                    *((a_planted_bug_is_named, row[0], number) for number, row in enumerate(PLANTED)),
                    *((a_doubt_covers_one_key_and_names_its_request, *row) for row in DOUBTS),
+                   *((a_refused_request_stops_no_check, row[0], number) for number, row in enumerate(PLANTED)
+                     if row[0] in REFUSED and row[1][:2] == FORGETFUL),
                    (a_rounded_number_is_no_violation,)])

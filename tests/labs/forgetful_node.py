@@ -1,6 +1,6 @@
 """A single server for the workload that its first argument names. It is correct until it restarts, which loses its
-state unless the second argument is `saves`. It also drops an update with the field `lose`, and alters the text
-"garble"."""
+state unless the second argument is `saves`. It also drops an update with the field `lose`, refuses a request with
+the field `refuse`, and alters the text "garble"."""
 import copy
 import pathlib
 import sys
@@ -56,7 +56,7 @@ def execute(state, body):
 def handle(msg):
     body = msg["body"]
     state = (node.load("state") or {}) if SAVES else memory
-    result = execute(copy.deepcopy(state) if body.get("lose") else state, body)
+    result = 12 if body.get("refuse") else execute(copy.deepcopy(state) if body.get("lose") else state, body)
     if SAVES:
         node.save("state", state)
     if isinstance(result, int):

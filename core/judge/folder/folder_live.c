@@ -79,8 +79,9 @@ static void take_request(struct play *p, struct op *op)
 		return;
 	}
 	if (part->workload && !part->checker->live.with_old_data)
-		live_doubt(p, play_text(p, "the checker does not know what a %s request changes", op->f));
-	live_exclude(p, op, NULL);
+		live_exclude_in_doubt(p, op, play_text(p, "the checker does not know what a %s request changes", op->f));
+	else
+		live_exclude(p, op, NULL);
 }
 
 static void skip_grader(struct play *p)

@@ -87,7 +87,7 @@ static void take_lock_request(struct play *p, struct op *op)
 			return;
 		}
 	}
-	live_doubt(p, "a node got an unlock while it did not hold the lock");
+	live_exclude_in_doubt(p, op, "a node got an unlock while it did not hold the lock");
 }
 
 static void need_live_exclusion(struct play *p)

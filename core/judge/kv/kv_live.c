@@ -43,8 +43,6 @@ static struct kv_op read_operation(struct play *p, const struct op *op)
 	o.is_stale = session ? o.seq < 1 : json_get(request, "seq") != NULL;
 	o.may_be_refused = o.f == LIN_CAS && !kv_is_plain(json_member(op->request, "from"));
 	json_decref(request);
-	kv_spellings_add(p, &o, op->request);
-	o.is_ambiguous |= kv_key_is_skipped(o.kv, o.key);
 	return o;
 }
 
@@ -89,6 +87,11 @@ static bool may_be_old_session(const struct op *op)
 	return name.n && !(name.s[1] == 'h' && strspn(name.s + 2, "0123456789abcdef") == 8);
 }
 
+static bool differs(const struct kv_op *a, const struct kv_op *b)
+{
+	return a->f != b->f || a->key != b->key || a->value != b->value || a->from != b->from;
+}
+
 /* A retried read may return the first result or a newer one, so it is a read that began with the first request. */
 void kv_live_request(struct play *p, struct op *op)
 {
@@ -96,10 +99,18 @@ void kv_live_request(struct play *p, struct op *op)
 	struct kv *kv = o.kv;
 	if (live_has_old_data(p) && may_be_old_session(op))
 		live_doubt(p, "an earlier run may have used the same session, so a node may take a request for a retry");
-	if (original && (o.f != original->f || o.key != original->key || o.value != original->value ||
-		o.from != original->from))
-		play_unknown(p, play_text(p, "two different requests have session %s and seq %lld, so a node may take the "
-			"second for a retry", live_say(p, o.session), (long long)o.seq));
+	if (original && differs(&o, original) && was_refused(original) && !original->may_be_refused) {
+		original->session = 0; /* no node remembers its seq */
+		original = find_original(&o);
+	}
+	if (original && differs(&o, original)) {
+		const char *why = play_text(p, "two different requests have session %s and seq %lld, so a node may take the "
+			"second for a retry", live_say(p, o.session), (long long)o.seq);
+		if (!original->answered) /* it may yet get the second one's result */
+			play_unknown(p, why);
+		live_exclude(p, op, why);
+		return;
+	}
 	if (original && o.is_stale && o.f == LIN_READ) {
 		live_exclude(p, op, NULL);
 		return;
@@ -125,6 +136,9 @@ void kv_live_ended(struct play *p, struct op *op)
 	struct kv_op *o = op->data;
 	bool shows_mismatch = op->code == ERROR_PRECONDITION && !o->may_be_refused;
 	bool is_refusal = op->status == OP_FAILED && (op->code == ERROR_NO_KEY || shows_mismatch);
+	if (op->status != OP_FAILED || is_refusal)
+		kv_spellings_add(p, o, op->request);
+	o->is_ambiguous |= kv_key_is_skipped(o->kv, o->key);
 	if (o->answered || o->is_stale || (op->status != OP_OK && !is_refusal))
 		return;
 	if (is_refusal) {
@@ -202,6 +216,9 @@ static void drop_skipped_keys(struct kv *kv)
 void kv_live_judge(struct play *p)
 {
 	struct kv *kv = store_of(p);
+	FOR_OPS(op, p, NULL)
+		if (op->status == OP_MAYBE && !op->answer.n) /* it may still be pending */
+			kv_spellings_add(p, op->data, op->request);
 	for (size_t i = 0; i < kv->n; i++)
 		if (was_refused(kv->ops[i]))
 			kv->ops[i]->status = OP_FAILED;

@@ -76,6 +76,8 @@ bool live_is_unique(struct play *, struct op *, const char *what);
 /* For `request`, if the contract does not say what a node does with this request, as when it goes to the wrong node.
  * It leaves the history, and `why` stops the check unless the node definitely refuses it. NULL: it changes nothing. */
 void live_exclude(struct play *, struct op *, const char *why);
+/* The same, but a request that is not refused only causes live_doubt. */
+void live_exclude_in_doubt(struct play *, struct op *, const char *why);
 /* Numbers the distinct texts of a check from 0, for a checker whose keys are numbers. live_text_at is the inverse. */
 int64_t live_index_of(struct play *, const char *text);
 const char *live_text_at(struct play *, int64_t index);

@@ -9,13 +9,14 @@ static const struct op *previous_send(struct play *p, const struct op *send)
 {
 	for (size_t i = history_count(play_history(p)) - 1; i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op_is(op, "send") && fields_same(op->request, send->request, "producer"))
+		bool may_have_effect = op->status != OP_SKIPPED && op->status != OP_FAILED;
+		if (op_is(op, "send") && may_have_effect && fields_same(op->request, send->request, "producer"))
 			return op;
 	}
 	return NULL;
 }
 
-static void need_one_send_at_a_time(struct play *p, const struct op *send)
+static void need_one_send_at_a_time(struct play *p, struct op *send)
 {
 	const struct op *previous = field_value(send->request, "producer").s ? previous_send(p, send) : NULL;
 	if (previous && fields_same(previous->request, send->request, "key msg seq"))
@@ -24,7 +25,7 @@ static void need_one_send_at_a_time(struct play *p, const struct op *send)
 	bool is_in_flight = previous && !previous->answer.n &&
 		send->call_ns < previous->call_ns + previous->timeout_ms * NS_PER_MS;
 	if (!field_value(send->request, "producer").s || field_int_or(send->request, "seq", 0) < least || is_in_flight)
-		play_unknown(p, "a producer must send one message at a time, each with a higher seq");
+		live_exclude(p, send, "a producer must send one message at a time, each with a higher seq");
 }
 
 void kafka_live_request(struct play *p, struct op *op)

@@ -30,6 +30,7 @@ struct record {
 	struct txn txn;
 	struct txn_micro *micro;
 	bool has_reply;
+	bool *repeats; /* in a live check, by step: it writes a value that its key has had; NULL: none does */
 };
 
 void txn_begin(struct play *p, const struct txn_workload *options)
@@ -202,8 +203,26 @@ void txn_live_request(struct play *p, struct op *op)
 	op->data = r;
 	for (const struct txn_micro *m = r->micro; m < r->micro + r->txn.micro_n; m++)
 		if (m->f != TXN_READ && repeats_value(p, op, r, m)) {
-			pair_number(&run->skipped, m->key, 0);
-			live_skip_key(p, live_say(p, m->key), "it got a value twice, and the checker cannot tell the writes apart");
+			r->repeats = r->repeats ? r->repeats : arena_zero(play_arena(p), n * sizeof *r->repeats);
+			r->repeats[m - r->micro] = true;
+		}
+}
+
+/* A refused transaction leaves the history instead of its keys. */
+static bool is_refused_repeat(const struct op *op)
+{
+	return op->status == OP_FAILED && op->data && ((const struct record *)op->data)->repeats;
+}
+
+static void skip_repeated_keys(struct play *p, const struct op *op)
+{
+	struct txn_run *run = play_data(p);
+	const struct record *r = op->data;
+	for (size_t i = 0; r && r->repeats && op->status != OP_FAILED && i < r->txn.micro_n; i++)
+		if (r->repeats[i]) {
+			pair_number(&run->skipped, r->micro[i].key, 0);
+			live_skip_key(p, live_say(p, r->micro[i].key),
+				"it got a value twice, and the checker cannot tell the writes apart");
 		}
 }
 
@@ -298,7 +317,8 @@ struct txn *txn_of(struct play *p, const struct op *op)
 
 void txn_each(struct play *p, const struct op *op)
 {
-	txn_of(p, op);
+	if (txn_of(p, op))
+		skip_repeated_keys(p, op);
 }
 
 /* --- the check --- */
@@ -325,9 +345,11 @@ void need_isolation(struct play *p)
 	const struct history *h = play_history(p);
 	struct txn *txns = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *txns);
 	struct txn_case c = { .txns = txns, .registers = o->registers, .as_elle = o->maelstrom_only };
+	for (size_t i = 0; i < history_count(h); i++)
+		txn_each(p, history_at(h, i)); /* some are still pending */
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct txn *t = txn_of(p, history_at(h, i));
-		if (!t)
+		if (!t || is_refused_repeat(history_at(h, i)))
 			continue;
 		txns[c.n] = without_skipped_keys(p, *t);
 		txns[c.n++].index = i;

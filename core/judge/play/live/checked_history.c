@@ -86,13 +86,14 @@ bool checked_history_is_unique(struct checked_history *h, struct play *p, struct
 	return true;
 }
 
-void checked_history_exclude(struct checked_history *h, struct op *op, const char *why)
+void checked_history_exclude(struct checked_history *h, struct op *op, const char *why, bool only_doubts)
 {
 	struct open_request *request = &h->open[h->open_n - 1];
 	assert(request->copy == op);
 	op->status = OP_SKIPPED;
 	request->copy = NULL;
 	request->why = why;
+	request->only_doubts = only_doubts;
 	if (!why)
 		h->open_n--;
 }
@@ -247,7 +248,7 @@ static void end_request(struct checked_history *h, struct play *p, const struct 
 	if (!op->answer.n && op->call_seq)
 		add_overdue(h, p, ended);
 	else if (!ended.copy && op->status != OP_FAILED)
-		play_unknown(p, say_unknown_effect(p, ended));
+		(ended.only_doubts ? live_doubt : play_unknown)(p, say_unknown_effect(p, ended));
 	if (!ended.copy)
 		return;
 	if (op->answer.n && op->call_seq < h->judged_before)

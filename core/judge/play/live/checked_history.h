@@ -18,6 +18,7 @@ struct checked_history {
 		const struct op *original;
 		struct op *copy;   /* NULL if it stays out of the history */
 		const char *why;   /* it does; NULL: it is malformed or unknown */
+		bool only_doubts;  /* if it is not refused, the check goes on in doubt */
 		struct op *part;   /* `original`, if that is one node's part of a request to all */
 	} *open;               /* owned; the pending ones */
 	size_t open_n, open_cap;
@@ -42,6 +43,6 @@ bool checked_history_update(struct checked_history *, struct play *, const struc
 const char *checked_history_doubt(struct checked_history *, struct play *);
 bool checked_history_is_unique(struct checked_history *, struct play *, struct op *, const char *what);
 /* The request that the check's `request` has just been given. */
-void checked_history_exclude(struct checked_history *, struct op *, const char *why);
+void checked_history_exclude(struct checked_history *, struct op *, const char *why, bool only_doubts);
 
 #endif

@@ -101,7 +101,12 @@ void live_need_unique(struct play *p, struct op *op, const char *what)
 
 void live_exclude(struct play *p, struct op *op, const char *why)
 {
-	checked_history_exclude(&p->monitor->running->history, op, why);
+	checked_history_exclude(&p->monitor->running->history, op, why, false);
+}
+
+void live_exclude_in_doubt(struct play *p, struct op *op, const char *why)
+{
+	checked_history_exclude(&p->monitor->running->history, op, why, true);
 }
 
 int64_t live_index_of(struct play *p, const char *text)
