@@ -276,7 +276,7 @@ static int make_files_atomically(struct making *m, struct err *e)
 /* 0: go on with m->doc set. EXIT_USAGE or EXIT_WORLD after printing. */
 static int begin_new(struct making *m, struct err *e)
 {
-	if (folder_make(m->dir, e) != 0)
+	if (!file_exists(m->dir) && folder_make(m->dir, e) != 0)
 		return cmd_world(e);
 	m->lock = folder_wait_for_lock(m->dir);
 	int empty = folder_is_empty(m->dir, e);
