@@ -5,7 +5,7 @@
 int64_t load_turn_due_ns(const struct load_turn *turn, const struct load_schedule *s)
 {
 	int64_t intervals = turn->place + s->inserted;
-	if (!turn->place)
+	if (!turn->place || !s->rate)
 		return 0;
 	return s->start_ns + intervals / s->rate * NS_PER_S + intervals % s->rate * NS_PER_S / s->rate;
 }
