@@ -124,8 +124,10 @@ static void see_event(struct folder_changes *c, const struct inotify_event *even
 	if (!w)
 		return;
 	if (event->mask & IN_IGNORED) { /* the folder is gone */
-		free(w->path);
+		char *path = w->path;
 		*w = c->watches[--c->watches_n];
+		c->watches[c->watches_n].path = NULL;
+		free(path);
 		return;
 	}
 	c->folder[w->number].has_changed = true;

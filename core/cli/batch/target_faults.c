@@ -304,7 +304,9 @@ static void play_faults(struct play *p)
 	const struct lab *lab = live_state(&r->commands).lab;
 	r->target = &live_setup_of(lab)->bench.target;
 	r->number = (int)json_get_int(options, "fault_run", 0);
-	int scripts = (int)script_count(r->target), round = r->number / scripts;
+	int scripts = (int)script_count(r->target);
+	assert(scripts > 0);
+	int round = r->number / scripts;
 	monitor_begin(p, lab, MONITOR_FAILS);
 	p->on_finding = monitor_excuse_finding;
 	run_load(r, round, json_get_int(options, "faults_after_ms", 0));
@@ -338,6 +340,8 @@ static void prepare_run(struct bench_point *point, const struct bench *b, size_t
 	const struct bench_point *measured = b->points;
 	const struct bench_target *t = &live_setup_of(b->plan->lab)->bench.target;
 	double window_ms = bench_figure(measured, "to_ms") - bench_figure(measured, "from_ms");
+	size_t scripts = script_count(t);
+	assert(scripts > 0);
 	json_t *options = json_loads(measured->options, 0, NULL);
 	json_object_set_new(options, "fault_run", json_integer((json_int_t)number));
 	json_object_set_new(options, "faults_after_ms",
@@ -346,7 +350,7 @@ static void prepare_run(struct bench_point *point, const struct bench *b, size_t
 	point->job = NULL;
 	point->options = json_dumps(options, JSON_COMPACT);
 	point->test.play = play_faults;
-	point->test.title = t->faults.scripts[number % script_count(t)].title;
+	point->test.title = t->faults.scripts[number % scripts].title;
 	json_decref(options);
 }
 
