@@ -850,7 +850,9 @@ static const struct test tests[] = {
 
 const struct lab lab_dfs = {
 	.id = "dfs", .title = "a distributed file system", .stage = 8, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(.min_nodes = 5, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.min_nodes = 5,
+		.bench.why_declined = "its blocks are tiny, so the figures would show only n1's requests for metadata",
+		LIVE_WORKLOADS(
 		{ .min_nodes = 1 + DFS_COPIES, .next = dfs_next, .each = dfs_each, .again = dfs_again,
 			.day = { .clients = 4, .rate = 10, .answer_ms = 5000 } }),
 		.shown = { .setup = 3 },

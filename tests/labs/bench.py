@@ -20,7 +20,7 @@ from lab import Lab  # noqa: E402
 
 # The clients of the first three send no repeated requests. The others' figures would mean nothing.
 REFUSED = ("generals", "scheduler", "sockets",
-           "clock-sync", "codec", "dag", "election", "heartbeat", "lsm", "reconcile", "swim")
+           "clock-sync", "codec", "dag", "dfs", "election", "heartbeat", "lsm", "reconcile", "swim")
 SMALL_POINT = "--clients 4 --for 100ms"
 SMALL_POINTS = {"shard": f"{SMALL_POINT} --nodes 4", "shard-kv": f"{SMALL_POINT} --nodes 9",
                 "replication": f"{SMALL_POINT} --nodes 3",
