@@ -22,7 +22,7 @@ class Records(TermTest):
         self.put({**course(), "m/Pupil A_11_assignsubmission_file": GOOD, "n/Pupil A_21_assignsubmission_file": GOOD,
                   "m.csv": worksheet((11, "old", "03-15", "03-14")), "n.csv": worksheet((21, "new", "04-15", "04-14"))})
         self.dlab("m", *ONE, "--roster", "m.csv")
-        self.assertNotIn("no submission", self.dlab("n", *TWO, "--roster", "n.csv"))
+        self.assertNotIn("no submission.", self.dlab("n", *TWO, "--roster", "n.csv"))
         self.assertIn("No score changed", self.dlab("--join", "old@example.org,new@example.org", "--labs", "one"))
         self.assertEqual(self.term("total"), {"new": "20"})
         self.assertEqual(self.table("moodle-worksheet.csv")[1][0], "Participant 11")
@@ -58,8 +58,8 @@ class Records(TermTest):
                   "first.csv": "Email\na@example.org\nleft@example.org\n",
                   "second.csv": "Email\na@example.org\ncame@example.org\n"})
         runs = ("first", *ONE, "--roster", "first.csv"), ("second", *TWO, "--roster", "second.csv"), ONE
-        self.assertEqual([re.findall(r"Missing: (.*)@example.org", self.dlab(*words)) for words in runs],
-                         [["left"], ["came"], ["left"]])
+        missing = re.compile(r"no submission\.\n  Missing: (.*)@example.org")
+        self.assertEqual([missing.findall(self.dlab(*words)) for words in runs], [["left"], ["came"], ["left"]])
 
 
 class Layouts(TermTest):

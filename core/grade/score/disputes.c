@@ -4,8 +4,9 @@
 
 #include "semester_attempts.h"
 
-/* The attempt that counts, and its lateness. No subject of a decision has this name. */
-#define WORK " work"
+/* The lateness of the attempt that counts, and what its tests earned. No decision has these subjects. */
+#define LATENESS " lateness"
+#define TESTS " tests"
 
 /* Hashed, because a reason can name a student. */
 static const char *hash_of(struct semester *t, const char *text)
@@ -27,8 +28,9 @@ static json_t *fingerprints(struct semester *t, const struct student_lab *s, boo
 	json_object_foreach(s->decisions, subject, decision)
 		add_fingerprint(t, all, subject,
 			json_pack("[O, O*]", json_get(decision, "rows"), by_file ? json_get(decision, "file") : NULL));
-	add_fingerprint(t, all, WORK, json_pack("[s, s]", s->counted ? attempt_id(s->counted) : "",
-		json_text(s->late, "summary")));
+	const char *attempt = s->counted ? attempt_id(s->counted) : "";
+	add_fingerprint(t, all, LATENESS, json_pack("[s, s]", attempt, json_text(s->late, "summary")));
+	add_fingerprint(t, all, TESTS, json_pack("[s, f]", attempt, s->counted ? s->counted->earned : 0.0));
 	return all;
 }
 
@@ -36,15 +38,18 @@ json_t *dispute_state(struct semester *t, const struct student_lab *counts, cons
 {
 	json_t *ours = fingerprints(t, counts, false), *theirs = fingerprints(t, other, false), *value;
 	json_t *exact = fingerprints(t, counts, true), *state = json_object();
-	const char *subject, *work = hash_of(t, WORK);
+	const char *subject, *lateness = hash_of(t, LATENESS), *tests = hash_of(t, TESTS);
 	json_object_foreach(ours, subject, value)
-		if (!json_equal(value, json_get(theirs, subject)) && strcmp(subject, work) != 0)
+		if (!json_equal(value, json_get(theirs, subject)) && strcmp(subject, lateness) != 0)
 			json_object_set(state, subject, json_get(exact, subject));
-	bool same_attempt = counts->counted && other->counted &&
-		strcmp(attempt_id(counts->counted), attempt_id(other->counted)) == 0;
-	bool other_time = same_attempt && counts->counted->submitted.value != other->counted->submitted.value;
+	/* A disputed waiver or choice of attempt changes these too, but entering it again settles everything. */
+	if (json_get(state, hash_of(t, "attempt")))
+		json_object_del(state, tests);
+	bool other_time = counts->counted && other->counted &&
+		strcmp(attempt_id(counts->counted), attempt_id(other->counted)) == 0 &&
+		counts->counted->submitted.value != other->counted->submitted.value;
 	if (other_time || !json_object_size(state))
-		json_object_set(state, work, json_get(exact, work));
+		json_object_set(state, lateness, json_get(exact, lateness));
 	return state;
 }
 
