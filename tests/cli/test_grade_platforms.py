@@ -269,7 +269,9 @@ class Formats(GradingTest):
         self.old_gradebook("grades")
         self.put({"class/cstudent_12_34_echo.py": NODE})
         self.assertIn("Held back: student-a, student-b", self.grade("class", status=3))
-        self.assertEqual(self.scores(), {"cstudent_12": 100, "student-a": 100, "student-b": 0})
+        self.assertEqual({row[0]: row[-1] or row[1] for row in self.table("grades.csv")[1:]},
+                         {"cstudent_12": "100", "student-a": "echo 100 (other-build)",
+                          "student-b": "echo 0 (other-build)"})
         self.assertNotIn("Not graded", self.output("index.html"))
         self.assertIn(("seed", "7"), self.query("grades", "SELECT * FROM begun"))
         self.query("grades", "PRAGMA user_version = 8")
