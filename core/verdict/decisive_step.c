@@ -140,6 +140,11 @@ static const struct event *cause_of_local_read(const struct inquiry *q, struct w
 	return overwrite ? overwrite : own;
 }
 
+static bool is_about_request(const struct inquiry *q)
+{
+	return !q->run->is_safety || (q->claims_n == 1 && strcmp(q->run->finding->subject.kind, "request") == 0);
+}
+
 /* An earlier step than the one with the wrong output; or NULL. */
 static const struct event *cause_of_output(struct inquiry *q, const struct event *wrong, const struct event *step)
 {
@@ -165,7 +170,7 @@ static const struct event *cause_of_output(struct inquiry *q, const struct event
 		return end_of_chain(q, wrong);
 	if (request && is_error(wrong) && step->kind == EVENT_TIMER && !q->run->is_safety) /* it gave up waiting */
 		return end_of_chain(q, request);
-	if (request && request == q->origin && !q->run->is_safety) /* it should have been refused, or answered at once */
+	if (request && request == q->origin && is_about_request(q)) /* it should have been refused, or answered at once */
 		return request;
 	return is_read && request == step ? cause_of_local_read(q, w, wrong) : NULL;
 }
