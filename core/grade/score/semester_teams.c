@@ -84,9 +84,11 @@ static void join_uploads(struct semester *t, size_t student, size_t lab, const j
 	for (const char *upload; (upload = strsep(&uploads, " "));) {
 		const json_t *attempts = json_get(by_upload, upload);
 		struct attempt *first = listed_attempt(t, attempts, 0), *a;
-		if (!first || first > newer)
+		bool is_out_of_order = first && first > newer;
+		bool has_times = is_out_of_order && json_get(first->given, "submitted") && json_get(newer->given, "submitted");
+		if (!first || (is_out_of_order && !has_times))
 			continue;
-		newer = first;
+		newer = is_out_of_order ? newer : first;
 		if (has_any(t, s, attempts))
 			continue;
 		for (size_t i = 0; (a = listed_attempt(t, attempts, i)); i++)
