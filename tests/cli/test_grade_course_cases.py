@@ -32,7 +32,7 @@ class Times(CourseGradingTest):
                   "times.csv": "student,days\n12,2\n"})
         self.assertIn("by how much.\n  Held back: b_12.", self.by_course("class", status=3))
         self.assertIn("download has no times", self.output("index.html"))
-        self.assertEqual(self.scores(), {"a_11": 80, "b_12": 80})
+        self.assertEqual([row[-1] for row in self.table("grades.csv")], ["held", "", "warm-up 80 (late-in-canvas)"])
         self.assertNotIn("by how much", self.by_course("class", "--times", "times.csv"))
         self.assertEqual(self.scores(), {"a_11": 80, "b_12": 72})
 
@@ -41,7 +41,8 @@ class Times(CourseGradingTest):
                   "course/grade.json": '{"late": {"days": {"a": 5, "d": 4}}}',
                   "times.csv": "student;submitted;days;assignment\r\na;;0;\r\nb;2027-03-14 00:00;;\r\n"
                                "c;;1;\r\nc;;6;warm-up\r\nz;;1;\r\n".encode("utf-16")})
-        self.assertIn('row 6: "z" matches no submission', self.by_course("export", "--times", "times.csv"))
+        said = self.by_course("export", "--times", "times.csv", "--confirm", "earlier-attempt")  # c's is punctual
+        self.assertIn('row 6: "z" matches no submission', said)
         self.assertEqual(self.scores(), {"a": 80, "b": 72, "c": 0, "d": 56, "e": 64})
 
     def test_bad_files(self):
