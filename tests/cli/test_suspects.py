@@ -41,10 +41,10 @@ class Suspects(Case):
         return {event["seq"]: event for event in map(json.loads, self.dlab("replay --json --all").splitlines())}
 
     def test_a_relay_has_not_served_the_read(self):
-        self.fail_wrong("shard/applies_old_transfer")
+        self.fail_wrong("shard/puts_old_over_new")
         events = self.events()
-        for claim in self.claims("served"):
-            self.assertNotRegex(events[events[claim["seq"]]["cause"]]["type"], "_ok$")
+        inputs = [events[events[claim["seq"]]["cause"]].get("type") for claim in self.claims("served")]
+        self.assertEqual(inputs[1:], ["put", "get"])
         self.assertRegex(self.dlab("replay --steps"), r"<- n\d+ +take ")
 
     def test_a_wrong_total_follows_its_transfer_to_each_participant(self):
