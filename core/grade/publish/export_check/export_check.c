@@ -474,7 +474,8 @@ static void doubt_entry(struct entry_doubt *d, const char *facts, const char *de
 	struct student_result *row = row_of(c->results, d->student);
 	const char *key = arena_printf(c->arena, "%s %s %016llx", c->term->lab[d->lab].name, d->code,
 		(unsigned long long)hash_bytes(0, facts, strlen(facts)));
-	if (!row || row->exempt || is_confirmed(c, (struct hold){ d->code, key, row, CONFIRM_ALL, NULL }))
+	bool needs_score = row && !row->exempt && !c->term->student[d->student].lab[d->lab].excuse;
+	if (!needs_score || is_confirmed(c, (struct hold){ d->code, key, row, CONFIRM_ALL, NULL }))
 		return;
 	row->held = d->problem;
 	list_hold(c, row, NULL, d->lab, d->code, d->problem);
