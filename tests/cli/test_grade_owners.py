@@ -216,7 +216,7 @@ class OwingNothing(OverdueTest):
         self.put({**course(three="manual: report 5"), "first": {"a": BROKEN, "b": GOOD}, **roster(a="", b="")})
         self.dlab("first", *ONE, "--roster", "roster.csv")
         self.put({"second/a": {**BROKEN, "notes.txt": ""}, **roster(a="")})
-        self.assertRegex(self.dlab("second", *TWO, "--roster", "roster.csv"), r"not in its roster\.\n  Missing: b\.")
+        self.assertRegex(self.dlab("second", *TWO, "--roster", "roster.csv"), r"as missing\.\n  Not listed: b\.")
         self.assertEqual((self.term("two")["b"], self.missing()), ("missing", []))
         self.adjust("b,two,left,,dropped the course\na,three,report,3,", "--labs", "two,three")
         self.assertEqual([self.term(column)["b"] for column in ("one", "two", "three", "of")],

@@ -119,8 +119,8 @@ static void report_absentees(struct arena *a, struct export_check *check, const 
 	add_finding(a, check, (struct export_finding){ .effect = "Not graded", .students = found.unseen,
 		.problem = arena_printf(a, "%s: the platform lists work that was in no download", lab) },
 		"Download the submissions again, and grade them.");
-	add_finding(a, check, (struct export_finding){ .effect = "Missing", .students = found.unlisted,
-		.problem = arena_printf(a, "%s: some students have no submission, and are not in its roster", lab) },
+	add_finding(a, check, (struct export_finding){ .effect = "Not listed", .students = found.unlisted,
+		.problem = arena_printf(a, "%s: its roster lacks some students, whose work term.csv counts as missing", lab) },
 		arena_printf(a, "If they owe nothing, enter the item `left` or `excused`: %s FILE", adjust));
 	add_finding(a, check, (struct export_finding){ .effect = "Missing", .students = found.missing,
 		.problem = arena_printf(a, "%s: some students have no submission", lab) },
