@@ -48,7 +48,8 @@ void need_polled(struct play *p, int node, const struct op *send, const char *ke
 		pair = json_array_get(json_get(json_get(play_answer(p, op), "msgs"), key), 0);
 	}
 	if (!pair || !json_equal(pair, play_json(p, slice_of(play_text(p, "[%lld,%s]", (long long)offset, message)))))
-		FAIL_OPS(p, OPS(send, op), .rule = "a poll returns each message unchanged", .kind = FINDING_SAFETY,
+		FAIL_OPS(p, OPS(send, op), .rule = "a poll returns each message unchanged",
+			.kind = pair ? FINDING_SAFETY : FINDING_OTHER,
 			.expected = play_text(p, "[%lld,%s] as the first pair of the key \"%s\"", (long long)offset,
 				play_quote(p, slice_of(message)), key), .seen = say_answer(p, op), .hint = hint,
 			.lesson_rule = pair && json_equal(json_array_get(pair, 0), json_get(play_answer(p, send), "offset")) ?

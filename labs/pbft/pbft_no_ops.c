@@ -62,7 +62,7 @@ static const struct wording
 	not_carried = { "View change: a new view keeps the latest prepared request", PAPER,
 		"a pre_prepare for the no-op at sequence number {0} in view 3, which n4 leads and all others have requested",
 		NONE_SENT, "does the new primary send a pre_prepare for every number that it carries over, also for gaps and "
-		"for those that it has executed?", .kind = FINDING_SAFETY,
+		"for those that it has executed?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{0}", 0) };
 
 /* --- messages --- */

@@ -357,7 +357,7 @@ static struct planted plant_locks(struct play *p, int shard)
 		!shard_prewrite(p, t.secondary, PLANTED, t.start_ts, t.primary))
 		FAIL(p, .rule = "A prewrite is granted exactly if it has no conflict", .expected = "a grant for an unused key",
 			.seen = say_answer(p, history_at(play_history(p), history_count(play_history(p)) - 1)),
-			.kind = FINDING_SAFETY, .hint = "pass mvcc-locks first",
+			.kind = FINDING_OTHER, .hint = "pass mvcc-locks first",
 			.lesson_rule = RULE_PREWRITE, .subject = SUBJECT("key",
 				play_text(p, "%lld or %lld", (long long)t.primary, (long long)t.secondary), 0),
 			.claims = { CLAIM_WRONG(last_reply(p), "refused its prewrite") });
