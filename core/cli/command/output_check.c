@@ -9,7 +9,8 @@
 static bool is_source(const char *path)
 {
 	return path_is_source(path) || word_in(path_extension(path), ".mk .scenario") ||
-		word_in(path_name(path), "dlab.json lab.txt Makefile Cargo.toml go.mod pom.xml package.json tsconfig.json");
+		word_in(path_name(path), "dlab.json lab.txt course.txt hints.json next.json") ||
+		word_in(path_name(path), "Makefile Cargo.toml go.mod pom.xml package.json tsconfig.json");
 }
 
 static const char *document_obstacle(const char *path)
