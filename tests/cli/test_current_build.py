@@ -76,11 +76,21 @@ class CurrentBuild(Case):
 
     def test_a_file_that_make_does_not_know(self):
         folder = self.workspace("c")
-        source, shared = folder / "echo/echo.c", folder / "cap/reply.h"
-        source.write_text('#include "cap/reply.h"\n' + source.read_text().replace('"echo_ok"', "REPLY"))
-        for reply in "first_ok", "second_ok":
-            shared.write_text(f'#define REPLY "{reply}"\n')
-            self.assertIn(reply, self.output(folder))
+        source = folder / "echo/echo.c"
+        starter = source.read_text()
+        for name in "cap/reply.h", "echo/reply.table":
+            source.write_text(f'#include "{name}"\n' + starter.replace('"echo_ok"', "REPLY"))
+            for reply in "first_ok", "second_ok":
+                (folder / name).write_text(f'#define REPLY "{reply}"\n')
+                self.assertIn(reply, self.output(folder))
+
+    def test_a_renamed_source_leaves_no_program(self):
+        folder = self.workspace("c")
+        self.output(folder)
+        (folder / "echo/echo.c").rename(folder / "echo/echo.cpp")
+        self.assertIn("No rule to make target", self.output(folder))
+        (folder / "echo/echo.cpp").rename(folder / "echo/echo.c")
+        self.assertIn("0 of 1 test", self.output(folder))
 
 
 if __name__ == "__main__":

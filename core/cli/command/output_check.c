@@ -8,7 +8,7 @@
 
 static bool is_source(const char *path)
 {
-	return path_is_source(path) || word_in(path_extension(path), ".mk .scenario") ||
+	return path_is_source(path) || word_in(path_extension(path), ".mk .inc .def .scenario") ||
 		word_in(path_name(path), "dlab.json lab.txt course.txt hints.json next.json") ||
 		word_in(path_name(path), "Makefile Cargo.toml go.mod pom.xml package.json tsconfig.json");
 }

@@ -178,13 +178,14 @@ json_t *changes_poll(struct changes *c, const char *focus, bool everywhere)
 	return s.changed;
 }
 
-json_t *changes_hashes(const struct changes *c, bool (*is_chosen)(const char *path))
+json_t *changes_hashes(const struct changes *c, bool (*is_chosen)(const char *path), const char *whole)
 {
 	json_t *hashes = json_object();
 	for (void *it = json_object_iter(c->stamps); it; it = json_object_iter_next(c->stamps, it)) {
 		struct buf text = BUF_EMPTY;
 		char *full = join(c->root, json_object_iter_key(it));
-		if (is_chosen(full) && file_read(full, READ_BYTES_MAX, &text, &(struct err){ "" }) == 0)
+		bool is_wanted = is_chosen(full) || (whole && path_is_within(json_object_iter_key(it), whole));
+		if (is_wanted && file_read(full, READ_BYTES_MAX, &text, &(struct err){ "" }) == 0)
 			json_object_set_new(hashes, json_object_iter_key(it),
 				json_integer((json_int_t)hash_bytes(0, buf_cstr(&text), text.n)));
 		free(full);
@@ -198,7 +199,7 @@ uint64_t changes_digest(const struct changes *c, bool (*is_chosen)(const char *p
 {
 	uint64_t sum = 0;
 	const char *path;
-	json_t *hashes = changes_hashes(c, is_chosen), *hash;
+	json_t *hashes = changes_hashes(c, is_chosen, NULL), *hash;
 	json_object_foreach(hashes, path, hash)
 		sum += hash_bytes((uint64_t)json_integer_value(hash), path, strlen(path));
 	json_decref(hashes);

@@ -16,9 +16,10 @@ void changes_close(struct changes *);
  * Call it several times a second. It looks in the subfolder `focus` nearly every time, and elsewhere about once a
  * second or when `everywhere` is set. */
 json_t *changes_poll(struct changes *, const char *focus, bool everywhere);
-/* By path, a hash of the contents of each chosen file, among those that the last poll found. Owned by the caller. */
-json_t *changes_hashes(const struct changes *, bool (*is_chosen)(const char *path));
-/* One hash of them all. */
+/* By path, a hash of the contents of each chosen file and of each one in the subfolder `whole`, which may be NULL. Only
+ * the files that the last poll found count. Owned by the caller. */
+json_t *changes_hashes(const struct changes *, bool (*is_chosen)(const char *path), const char *whole);
+/* One hash of the chosen files. */
 uint64_t changes_digest(const struct changes *, bool (*is_chosen)(const char *path));
 
 #endif

@@ -19,7 +19,7 @@ struct build_check {
 	struct arena arena;
 	const char *root, *product; /* absolute; the product is NULL if it is unknown */
 	json_t *sources;            /* owned; by path, the hash of each source before the build */
-	bool has_changed;
+	bool has_changed, has_lost_source;
 	int64_t oldest_hidden_ns;   /* of the changes that timestamps do not show; INT64_MAX if there are none */
 };
 
@@ -37,28 +37,30 @@ static void note_change(struct build_check *c, int64_t source_ns, int64_t built_
 		c->oldest_hidden_ns = source_ns;
 }
 
-/* A record's own timestamp is the end of its build, by the clock of the sources' file system. Returns the product's
- * timestamp in the record, or 0 without a record. */
-static int64_t compare_with_record(struct build_check *c, const char *file)
+/* A record's own timestamp is the end of its build, by the clock of the sources' file system. Another lab's record
+ * lacks this lab's files that are not source code. Returns the record, which the caller owns; or NULL. */
+static json_t *compare_with_record(struct build_check *c, const char *file, bool is_own)
 {
 	json_t *record = json_read_file(file, RECORD_BYTES_MAX, &(struct err){ "" }), *hash;
 	json_t *before = json_get(record, "sources");
-	int64_t built_ns = modified_ns(file), product_ns = json_get_int(record, "product_ns", 0);
+	int64_t built_ns = modified_ns(file);
 	const char *path;
 	json_object_foreach(c->sources, path, hash)
-		if (before && !json_equal(hash, json_object_get(before, path)))
+		if (before && (is_own || is_source_file(path)) && !json_equal(hash, json_object_get(before, path)))
 			note_change(c, modified_ns(path_join(&c->arena, c->root, path)), built_ns);
 	json_object_foreach(before, path, hash)
-		if (!json_object_get(c->sources, path))
+		if ((is_own || is_source_file(path)) && !json_object_get(c->sources, path)) {
 			note_change(c, 0, built_ns);
-	json_decref(record);
-	return product_ns;
+			c->has_lost_source |= is_own && is_source_file(path);
+		}
+	return record;
 }
 
-static void write_record(struct build_check *c, const char *file)
+static void write_record(struct build_check *c, const char *file, bool made_product)
 {
 	struct err ignored; /* without a record, the next build starts over */
-	json_t *record = json_pack("{s:O, s:I}", "sources", c->sources, "product_ns", (json_int_t)modified_ns(c->product));
+	json_t *record = json_pack("{s:O, s:I, s:b}", "sources", c->sources,
+		"product_ns", (json_int_t)modified_ns(c->product), "made_product", made_product);
 	char *text = json_dumps(record, JSON_COMPACT);
 	if (text && folder_make(path_parent(&c->arena, file), &ignored) == 0)
 		file_replace(file, slice_of(text), &ignored);
@@ -108,33 +110,60 @@ static bool builds_with_go(const json_t *entry)
 	return slice_is(slice_of(json_string_value(json_array_get(json_get(entry, "build"), 0))), "go");
 }
 
+/* Returns whether one of dlab's builds has made the product. Only then may it be removed, because a custom command may
+ * name a file that it cannot make again. After a source was renamed, make may have no rule for the product, and would
+ * take the old one for current. */
+static bool outdate_product(struct build_check *c, const json_t *record)
+{
+	int64_t product_ns = modified_ns(c->product);
+	if (product_ns > LONG_AGO_S * NS_PER_S && json_get_int(record, "product_ns", 0) != product_ns) {
+		note_change(c, 0, 0); /* it was built without dlab */
+		record = NULL;
+	}
+	bool is_ours = json_is_true(json_get(record, "made_product"));
+	if (c->product && c->has_lost_source && is_ours)
+		unlink(c->product);
+	else if (c->product && c->has_changed)
+		backdate(c->product, LONG_AGO_S);
+	return is_ours;
+}
+
+/* The sources of all labs, which may import each other, and every file of this one. */
+static json_t *hash_sources(const struct workspace *w, const char *lab, const char *product)
+{
+	struct changes *files = changes_open(w->root);
+	char *folder = lab_code_folder(w, lab);
+	json_t *sources = changes_hashes(files, is_source_file, folder);
+	json_object_del(sources, product && starts_with(product, "./") ? product + strlen("./") : product);
+	free(folder);
+	changes_close(files);
+	return sources;
+}
+
 int build_current_sources(const struct workspace *w, const char *lab, run_command *run, struct err *e)
 {
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
 	if (builds_with_go(entry))
 		return build_and_keep_warnings(w, lab, run, e);
-	struct changes *files = changes_open(w->root);
-	struct build_check c = { .root = w->root, .sources = changes_hashes(files, is_source_file),
-		.oldest_hidden_ns = INT64_MAX };
 	const char *product = rebuild_product(entry);
-	c.product = product && !is_source_file(product) ? path_join(&c.arena, w->root, product) : NULL;
+	product = product && !is_source_file(product) ? product : NULL;
+	struct build_check c = { .root = w->root, .sources = hash_sources(w, lab, product), .oldest_hidden_ns = INT64_MAX };
+	c.product = product ? path_join(&c.arena, w->root, product) : NULL;
 	/* Labs share intermediate files, and a failed build leaves some, so the latest build of any lab matters too. */
 	const char *own = arena_printf(&c.arena, "%s/builds/%s.sources", w->state, lab);
 	const char *latest = arena_printf(&c.arena, "%s/builds/.sources", w->state);
-	compare_with_record(&c, latest);
-	bool is_recorded = compare_with_record(&c, own) == modified_ns(c.product);
-	if (!is_recorded && modified_ns(c.product) > LONG_AGO_S * NS_PER_S) /* it was built without dlab */
-		note_change(&c, 0, 0);
-	if (c.has_changed && c.product) /* not removed, since a custom command may be unable to make it again */
-		backdate(c.product, LONG_AGO_S);
+	json_decref(compare_with_record(&c, latest, false));
+	json_t *record = compare_with_record(&c, own, true);
+	bool was_ours = outdate_product(&c, record);
+	int64_t before_ns = modified_ns(c.product);
 	int rc = c.oldest_hidden_ns == INT64_MAX ? build_and_keep_warnings(w, lab, run, e) :
 		build_from_scratch(&c, w, lab, run, e);
-	write_record(&c, latest);
+	write_record(&c, latest, false);
 	if (rc == 0)
-		write_record(&c, own);
+		write_record(&c, own, was_ours || modified_ns(c.product) != before_ns);
+	json_decref(record);
 	json_decref(c.sources);
 	arena_done(&c.arena);
-	changes_close(files);
 	return rc;
 }
 
