@@ -241,6 +241,8 @@ class DamagedProgress(Practice):
         self.file.write_bytes(b"")
         self.dlab("list")
         self.assertEqual(self.echo()["earned"], 10)
+        self.file.with_suffix(".db.old").replace(self.file)
+        self.assertEqual(self.echo()["earned"], 20)
 
     def test_a_lost_or_damaged_backup_is_replaced(self):
         self.backup.unlink()

@@ -74,11 +74,22 @@ static void replace_damaged(const char *path, const char *backup)
 	free(aside);
 }
 
+/* Deleting the file starts over, but that may have been a mistake. */
+static void set_aside_backup(const char *path, const char *backup)
+{
+	char *aside = file_free_name(path, ".old");
+	if (rename(backup, aside) == 0)
+		fprintf(stderr, "dlab: starting a new progress file. To get your points back, rename %s to %s\n", aside, path);
+	free(aside);
+}
+
 bool progress_backup_recover(const char *path)
 {
 	char *backup = xasprintf("%s.backup", path);
 	if (health_of(path) == DAMAGED)
 		replace_damaged(path, backup);
+	else if (!file_exists(path) && file_exists(backup))
+		set_aside_backup(path, backup);
 	bool both_exist = file_exists(path) && file_exists(backup);
 	free(backup);
 	return both_exist;
