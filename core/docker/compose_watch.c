@@ -148,7 +148,9 @@ static const json_t *find_copy(struct compose_watch *w, const json_t *all, int n
 		const char *name = project->node[node].name;
 		printf("Two copies of %s could corrupt %s. Stop the container %s before you type `start %s`.\n", name, data,
 			container_name(other), name);
-		char *note = xasprintf("%s %s: its copy %s writes to %s", name, outcome, container_name(other), data);
+		bool is_killed = container_is_running(own) && container_is_running(other);
+		char *note = xasprintf("%s %s: its copy %s writes to %s", name,
+			is_killed ? "must stop immediately, and is killed" : outcome, container_name(other), data);
 		w->report(w->ctx, node, "note", slice_of(note));
 		free(note);
 		return other;
