@@ -47,6 +47,24 @@ class Owners(OverdueTest):
         self.adjust("red,one,,-2,style", "class", *ONE, "--roster", "roster.csv", "--times", "times.csv")
         self.assertEqual(self.scores_of("abcd"), ["7", "7", "0", "0"])
 
+    def test_work_and_extensions_stay_out_of_new_teams(self):
+        """The teams are a and b, who share the extension of b, and c and d, who have no work. The others are alone."""
+        extensions = f"extension: b +2 days\nextension: e {FOR_YEARS}"
+        teams = dict(a="red", b="red", c="blue", d="blue", e="", f="", g="")
+        self.put({**course(one=extensions), **roster(**teams), "times.csv": "student,submitted\n" + "".join(
+            f"{login},{after_due(30)}\n" for login in "abfg"),
+            "class": {"a": GOOD, "b": GOOD, "f": own_work("f"), "g": own_work("g")}})
+        self.dlab("class", *ONE, "--roster", "roster.csv", "--times", "times.csv")
+        self.dlab(*ONE, "--adjust", "grades/missing.csv")
+        for kept, new_teams in (("e", {**teams, "c": "x", "e": "x"}), ("e", {**teams, "e": "blue"}),
+                                ("e", {"e": "blue"}), ("f, g", {**teams, "f": "y", "g": "y"}), ("a", {"a": "z"})):
+            self.put(roster(**new_teams))
+            said = self.dlab(*ONE, "--roster", "roster.csv")
+            self.assertEqual(self.scores_of("abcdefg"), ["10", "10", "0", "0", "not due", "8", "8"], new_teams)
+            self.assertIn(f"changes the teams of {kept}, but", said)
+        self.put(roster(**{**teams, "a": "green", "b": "green", "f": "alone"}))
+        self.assertNotIn(KEPT, self.dlab(*ONE, "--roster", "roster.csv"))
+
     def test_sections_and_teams_without_work_may_change(self):
         self.put({"class": {"a": GOOD, "b": BROKEN}, **roster(a="monday", b="monday")})
         self.dlab("class", *ONE, "--roster", "roster.csv")

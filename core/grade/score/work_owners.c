@@ -14,6 +14,7 @@ struct comparison {
 	struct semester *earlier; /* the term without this run's download and roster */
 	size_t lab;
 	const json_t *roster;
+	bool has_teams;          /* the lab is graded, and its groups are not sections */
 	json_t *teams_with_work; /* maps each team (team_of_row) to whether its members share a submission */
 };
 
@@ -46,16 +47,22 @@ static const char *team_key(const struct comparison *c, const json_t *row)
 	return team ? team : "";
 }
 
-/* NULL if the student is new. */
-static const json_t *earlier_row(const struct comparison *c, const json_t *row)
+/* Empty if the student is new. */
+static const struct student_lab *earlier_work(const struct comparison *c, const json_t *row)
 {
+	static const struct student_lab none;
 	json_t *person = semester_own(c->earlier, json_deep_copy(row));
 	person_set(person, "scope", c->earlier->lab[c->lab].name);
 	size_t at = person_index_find(&c->earlier->index, person);
-	return at == PERSON_NONE ? NULL : c->earlier->student[at].lab[c->lab].roster_row;
+	return at == PERSON_NONE ? &none : &c->earlier->student[at].lab[c->lab];
 }
 
-/* A team that has an extension is still expected to have work, so its members' scores depend on it too. */
+/* Teammates share an extension as they share work, so their scores depend on both. */
+static bool affects_teammates(const struct student_lab *s)
+{
+	return s->attempts_n || s->extension.at_s;
+}
+
 static void find_teams_with_work(struct comparison *c)
 {
 	if (c->lab == c->earlier->labs_n || !json_object_size(c->earlier->lab[c->lab].latest))
@@ -63,34 +70,53 @@ static void find_teams_with_work(struct comparison *c)
 	for (size_t i = 0; i < c->earlier->students_n; i++) {
 		const struct student_lab *s = &c->earlier->student[i].lab[c->lab];
 		const char *team = s->team ? team_key(c, s->roster_row) : "";
-		if (*team && (s->attempts_n || (s->extension.at_s && !json_get(c->teams_with_work, team))))
+		c->has_teams |= *team != '\0';
+		if (*team && affects_teammates(s) && (s->attempts_n || !json_get(c->teams_with_work, team)))
 			json_object_set_new_nocheck(c->teams_with_work, team,
 				json_boolean(s->attempts_n && s->attempt[0]->members_n > 1));
 	}
 }
 
-/* The same members may get a new name, unless the old one is what links them to their submission. Moodle renames that
- * too. */
-static bool is_renamed(const struct comparison *c, const json_t *row, const char *from, const char *to)
+/* Someone without a group is a team of one. */
+static bool are_teammates(const struct comparison *c, const struct student_lab *a, const struct student_lab *b)
 {
-	bool needs_name = json_is_true(json_get(c->teams_with_work, from)) && !json_get(row, "moodle_id");
-	if (needs_name || !*to || json_get(c->teams_with_work, to))
-		return false;
-	for (size_t i = 0; (row = json_array_get(c->roster, i)); i++) {
-		bool was_member = strcmp(team_key(c, earlier_row(c, row)), from) == 0;
-		if (was_member != (strcmp(team_key(c, row), to) == 0))
-			return false;
-	}
-	return true;
+	const char *team = team_key(c, a->roster_row);
+	return a == b || (*team && strcmp(team, team_key(c, b->roster_row)) == 0);
 }
 
+/* The same members may get an unused name, unless the old one is what links them to their submission. Moodle renames
+ * that too. A student whom the roster lacks stays in their team, so all members must be listed. */
+static bool is_renamed(const struct comparison *c, const struct student_lab *s, const json_t *row)
+{
+	const char *to = team_key(c, row);
+	size_t unlisted = 0;
+	if (!*to || (json_is_true(json_get(c->teams_with_work, team_key(c, s->roster_row))) && !json_get(row, "moodle_id")))
+		return false;
+	for (size_t i = 0; i < c->earlier->students_n; i++) {
+		const struct student_lab *other = &c->earlier->student[i].lab[c->lab];
+		if (strcmp(team_key(c, other->roster_row), to) == 0)
+			return false;
+		unlisted += are_teammates(c, s, other);
+	}
+	for (size_t i = 0; (row = json_array_get(c->roster, i)); i++) {
+		if (strcmp(team_key(c, row), to) != 0)
+			continue;
+		if (!are_teammates(c, s, earlier_work(c, row)))
+			return false;
+		unlisted--;
+	}
+	return !unlisted;
+}
+
+/* Only students on whom no score depends can form new teams, and only with each other. */
 static bool moves_work(const struct comparison *c, const json_t *row)
 {
-	if (!json_object_size(c->teams_with_work))
+	if (!c->has_teams)
 		return false;
-	const char *from = team_key(c, earlier_row(c, row)), *to = team_key(c, row);
-	bool affects_work = json_get(c->teams_with_work, from) || json_get(c->teams_with_work, to);
-	return strcmp(from, to) != 0 && affects_work && !is_renamed(c, row, from, to);
+	const struct student_lab *s = earlier_work(c, row);
+	const char *from = team_key(c, s->roster_row), *to = team_key(c, row);
+	bool affects_work = affects_teammates(s) || json_get(c->teams_with_work, from) || json_get(c->teams_with_work, to);
+	return strcmp(from, to) != 0 && affects_work && !is_renamed(c, s, row);
 }
 
 static void copy_field(json_t *row, const json_t *source, const char *field)
@@ -102,7 +128,7 @@ static void copy_field(json_t *row, const json_t *source, const char *field)
 /* Moodle shows a group's time in the row of each current member. */
 static json_t *with_earlier_team(const struct comparison *c, json_t *row)
 {
-	const json_t *earlier = earlier_row(c, row), *dated = earlier, *other;
+	const json_t *earlier = earlier_work(c, row)->roster_row, *dated = earlier, *other;
 	json_t *kept = json_copy(row);
 	copy_field(kept, earlier, "group");
 	if (!json_get(row, "moodle_id"))
@@ -151,8 +177,8 @@ json_t *work_owners_keep(struct semester *t, size_t lab, json_t *roster, const j
 	struct buf moved = BUF_EMPTY;
 	json_t *kept = NULL;
 	if (open_earlier_term(&earlier, e) == 0) {
-		struct comparison c = { &earlier, semester_lab_named(&earlier, t->lab[lab].name), roster,
-			semester_own(&earlier, json_object()) };
+		struct comparison c = { .earlier = &earlier, .lab = semester_lab_named(&earlier, t->lab[lab].name),
+			.roster = roster, .teams_with_work = semester_own(&earlier, json_object()) };
 		find_teams_with_work(&c);
 		kept = semester_own(t, restore_teams(&c, &moved));
 	}
