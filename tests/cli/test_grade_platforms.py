@@ -261,7 +261,7 @@ class Formats(GradingTest):
         self.grade("--out", "old", status=3)
         for folder in "old", "grades":
             self.assertEqual([row[1:-1] for row in self.query(folder, rows)], before)
-            self.assertEqual(self.query(folder, "PRAGMA user_version"), [(5,)])
+            self.assertEqual(self.query(folder, "PRAGMA user_version"), [(7,)])
         self.assertTrue((self.folder / "old/grades-format-1.db").exists())
         self.assertEqual(self.output("grades.csv").splitlines(), [line for line in table if "cstudent" not in line])
 

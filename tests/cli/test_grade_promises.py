@@ -1,9 +1,10 @@
 """Nothing that a person entered is silently replaced, and a held score never looks final."""
 import json
+import re
 import shutil
 
 from harness import main
-from term_fixtures import BROKEN, GOOD, POLICY, TermTest, course, export
+from term_fixtures import BROKEN, GOOD, POLICY, TermTest, course, export, recorded
 from test_grade_holds import HoldTest, codes
 
 ONE, TWO = (("--course", "course", "--labs", name) for name in ("one", "two"))
@@ -84,6 +85,14 @@ class Adjustments(PromiseTest):
             self.adjust(file)
             self.assertEqual(self.score(), score)
 
+    def test_another_spelling_of_a_reason(self):
+        self.adjust("first.csv", 'a,,-5,"Zo\u00eb\'s ""fast"" library"')
+        respelled = "zoe\u0308\u2019s\u00a0\u201cfast\u201d library"
+        self.assertIn("No score changed", self.adjust("first.csv", f"a,,-5,{respelled}"))
+        self.adjust("appeal.csv", f"a,,-3,{respelled}")
+        self.assertIn("skipped the adjustment of a", self.adjust("first.csv"))
+        self.assertEqual(self.score(), "7")
+
     def test_the_zero_for_missing_work_is_one_row_among_others(self):
         self.put({"roster.csv": "Username\na\nb\nc\n", "late/c": GOOD, "times.csv": "student,days\nc,1\n"})
         self.dlab(*ONE, "--roster", "roster.csv")
@@ -159,6 +168,49 @@ class HeldScores(HoldTest):
         self.dlab("--labs", "one,two", "--assignment", "Labs", status=3)
         self.assertEqual(self.imported(), {102: 10})
         self.assertEqual(sorted(self.term("one").values()), ["0", "held"])
+
+
+class Upgrade(TermTest):
+    """In this gradebook of 0.11.0, a bonus replaced the penalty of a, and appeals changed those of b and c."""
+    options = ()
+    scores = {"a": "12", "b": "held", "c": "8"}
+
+    def setUp(self):
+        super().setUp()
+        self.put(recorded("3b1a50e2-decisions"))
+
+    def test_a_dry_run_shows_what_changes(self):
+        files = {path: path.read_bytes() for path in (self.folder / "grades").iterdir()}
+        said = self.dlab(*TWO, "--dry-run")
+        self.assertEqual(re.findall(r"\((\w+)\): (\w+ from .*?):", said),
+                         [("test", "one from 0 to excused"), ("test", "two from no score to excused")])
+        self.assertIn("Still held: B (b) (changed-after-deadline).", said)
+        self.assertEqual({path: path.read_bytes() for path in (self.folder / "grades").iterdir()}, files)
+
+    def test_it_opens_whole_and_leaves_a_backup(self):
+        def contents(folder):
+            return [self.query(folder, f"SELECT * FROM {table}") for table in ("ledger", "grades", "changes", "runs")]
+
+        before = contents("grades")
+        self.assertIn("grades-format-5.db is a backup", self.dlab(*TWO))
+        self.assertEqual((self.term("one"), self.term("two")), (self.scores, {"a": "0", "b": "10", "c": "10"}))
+        self.assertEqual([rows[:len(old)] for rows, old in zip(contents("grades"), before)], before)
+        self.put({"restored/grades.db": (self.folder / "grades/grades-format-5.db").read_bytes()})
+        self.assertEqual(contents("restored"), before)
+        self.assertEqual([self.query(folder, "PRAGMA user_version") for folder in ("restored", "grades")],
+                         [[(5,)], [(7,)]])
+
+    def test_a_replaced_adjustment_does_not_come_back(self):
+        self.dlab("--merge", "grades", *TWO, "--out", "merged")  # which replays all runs
+        self.assertEqual(self.query("merged", "SELECT points FROM scores WHERE lab = 'one' ORDER BY points"),
+                         [("10",), ("12",), ("8",), ("excused",)])
+        self.dlab(*ONE, "--confirm", "changed-after-deadline")
+        self.put({"new.csv": "student,points,reason\nb,1,effort\n"})
+        for file in "new.csv", "penalty.csv", "appeal.csv", "bonus.csv", "penalty.csv":
+            self.dlab(*ONE, "--adjust", file)
+            self.assertEqual(self.term("one"), {**self.scores, "b": "11"}, file)
+        self.dlab(*ONE, "--forget", "adjustments", "--adjust", "penalty.csv")
+        self.assertEqual(self.term("one"), {"a": "5", "b": "6", "c": "7"})
 
 
 if __name__ == "__main__":

@@ -83,14 +83,12 @@ class Regrades(TermTest):
         self.put({"course/grade.json": '{"tests": {"one/storm": 0}}'})
         self.assertIn("not a test", self.dlab(status=2))
 
-    def test_only_a_regrade_keeps_earlier_releases_out(self):
+    def test_a_regrade_for_everyone_outlasts_a_merge_and_a_removal(self):
         self.put({**course(), "class": export("one", ("a", 0, BROKEN), ("b", 0, BROKEN))})
         self.dlab("class", *ONE)
         shutil.copytree(self.folder / "grades", self.folder / "copy")
         self.regrade("everyone,one/one,full,x", words=["--out", "copy"])
-        self.assertEqual([self.query(folder, "PRAGMA user_version") for folder in ("grades", "copy")], [[(5,)], [(7,)]])
         self.dlab("--merge", "copy")
-        self.assertEqual(self.query("grades", "PRAGMA user_version"), [(7,)])
         self.dlab("--remove", "b", "--yes")
         self.assertEqual(self.term("one"), {"a": "10"})
         self.dlab("--labs", "one", "--forget", "adjustments")

@@ -3,7 +3,10 @@
 #include <stdlib.h>
 
 #include "absences.h"
+#include "grade_runs.h"
 #include "identity.h"
+#include "person_name.h"
+#include "workspace.h"
 
 #define ADDITIVE "adjustment"
 
@@ -17,11 +20,6 @@ bool item_is_additive(const char *item)
 static const char *subject_of(struct semester *t, const char *item, const char *reason)
 {
 	return item_is_additive(item) ? arena_printf(&t->arena, ADDITIVE " %s", reason) : item;
-}
-
-static const char *hash_of(struct semester *t, const char *text)
-{
-	return arena_printf(&t->arena, "%016llx", (unsigned long long)hash_bytes(0, text, strlen(text)));
 }
 
 static json_t *decision_for(struct semester *t, const struct student_lab *s, const char *reason)
@@ -200,15 +198,24 @@ static const json_t *counting_rows(const struct group *g)
 	return g->in && item_is_additive(g->item) ? json_get(g->in->adjustments, ADDITIVE) : NULL;
 }
 
-static const char *row_hash(const struct group *g, const json_t *row)
+static const char *row_hash(struct semester *t, const json_t *row)
 {
-	return hash_of(g->file->term, ledger_json_text(&g->file->term->arena, row));
+	return ledger_hash(&t->arena, ledger_json_text(&t->arena, row));
+}
+
+/* Owned. */
+static json_t *hash_rows(struct semester *t, const json_t *rows)
+{
+	json_t *given = json_object(), *row;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+		json_object_set_new(given, ledger_hash(&t->arena, json_text(row, "reason")), json_string(row_hash(t, row)));
+	return given;
 }
 
 /* The hash of the row that had this reason when the file was last passed; or "". */
 static const char *former_row(const struct group *g, const json_t *row)
 {
-	return json_text(g->given, hash_of(g->file->term, json_text(row, "reason")));
+	return json_text(g->given, ledger_hash(&g->file->term->arena, json_text(row, "reason")));
 }
 
 /* A row that counts, and that the file does not mention. */
@@ -279,7 +286,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 {
 	struct semester *t = g->file->term;
 	const char *subject = json_text(row, "reason"), *key = g->key;
-	bool is_withdrawal = json_get(row, "withdrawn"), is_repeat = strcmp(former_row(g, row), row_hash(g, row)) == 0;
+	bool is_withdrawal = json_get(row, "withdrawn"), is_repeat = strcmp(former_row(g, row), row_hash(t, row)) == 0;
 	if (is_withdrawal && item_is_additive(g->item) && !current_decision(g, subject)) {
 		int rc = is_repeat ? 0 : find_only_row(g, &subject, e);
 		if (rc != 0 || is_repeat || !subject)
@@ -287,7 +294,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 	}
 	const json_t *current = current_decision(g, subject);
 	json_t *rows = semester_own(t, json_pack("[O*]", is_withdrawal ? NULL : row));
-	if (is_repeat && current && !json_equal(rows, json_get(current, "rows"))) {
+	if (is_repeat && !json_equal(rows, json_get(current, "rows"))) {
 		warning_add(t->warnings, "%s: skipped the %s of %s (%s) in %s, because another file has changed it since. To "
 			"restore it, pass that row in a new file", g->lab, g->item, g->label, subject, g->file->path);
 		return 0;
@@ -298,7 +305,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 	if (item_is_additive(g->item)) {
 		json_object_set_new(fact, "subject", json_string_nocheck(subject));
 		json_object_set_new(fact, "rewords", is_withdrawal ? NULL : find_reworded(g, row));
-		key = arena_printf(&t->arena, "%s for %s", key, hash_of(t, subject));
+		key = arena_printf(&t->arena, "%s for %s", key, ledger_hash(&t->arena, subject));
 	}
 	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
 }
@@ -306,12 +313,11 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 static int store_group(const struct group *g, struct err *e)
 {
 	struct semester *t = g->file->term;
-	json_t *given = semester_own(t, json_object()), *row;
+	json_t *row;
 	bool adds_reason = false;
 	for (size_t i = 0; (row = json_array_get(json_get(g->about, "rows"), i)); i++) {
 		if (store_row(g, row, e) != 0)
 			return -1;
-		json_object_set_new(given, hash_of(t, json_text(row, "reason")), json_string(row_hash(g, row)));
 		adds_reason |= !*former_row(g, row);
 	}
 	for (size_t i = 0; !adds_reason && (row = json_array_get(counting_rows(g), i)); i++)
@@ -319,9 +325,44 @@ static int store_group(const struct group *g, struct err *e)
 			warning_add(t->warnings, "%s: the adjustment \"%s\" of %s is no longer in %s, but still counts. To cancel "
 				"it, set its points to \"withdrawn\"", g->lab, json_text(row, "reason"), g->label, g->file->path);
 	json_t *fact = new_fact(g, g->file->id);
-	json_object_set(fact, "given", given);
+	json_object_set_new(fact, "given", hash_rows(t, json_get(g->about, "rows")));
 	const char *key = arena_printf(&t->arena, "%s in %s", g->key, g->file->id);
 	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
+}
+
+/* Another editor may have changed a reason's quotes, capitals or encoding of accents. */
+static void adopt_known_spelling(const struct group *g, json_t *row)
+{
+	const char *key;
+	json_t *decision;
+	if (!g->in || !item_is_additive(g->item) || current_decision(g, json_text(row, "reason")))
+		return;
+	json_object_foreach(g->in->decisions, key, decision) {
+		const char *known = json_get_string(decision, "subject", NULL);
+		if (known && same_title(known, json_text(row, "reason")) && !find_reason(json_get(g->about, "rows"), known)) {
+			person_set(row, "reason", known);
+			return;
+		}
+	}
+}
+
+/* Formats up to 6 do not say which file a decision came from, but the command of its run does. */
+static void find_old_history(const struct file *f, const json_t *run)
+{
+	struct semester *t = f->term;
+	char *path = command_quote(f->path);
+	bool had_file = strstr(arena_printf(&t->arena, "%s ", json_text(run, "command")),
+		arena_printf(&t->arena, "--adjust %s ", path));
+	const json_t *facts = json_get(json_get(run, "inputs"), "facts"), *fact;
+	free(path);
+	for (size_t i = 0; had_file && grade_run_counts(run) && (fact = json_array_get(facts, i)); i++) {
+		const json_t *value = json_get(fact, "value"), *rows = json_get(value, "rows");
+		if (!rows || json_get(value, "file") || !json_get(f->stored, json_text(fact, "key")))
+			continue;
+		if (!json_array_size(rows))
+			rows = semester_own(t, json_pack("[{s:s, s:b}]", "reason", json_text(value, "reason"), "withdrawn", true));
+		json_object_set_new(f->given, group_id(t, value), hash_rows(t, rows));
+	}
 }
 
 static void find_history(const struct file *f, json_t *groups)
@@ -334,6 +375,7 @@ static void find_history(const struct file *f, json_t *groups)
 	json_object_foreach(groups, key, value) {
 		const struct group g = group_of(f, key, value);
 		for (size_t i = 0; (row = json_array_get(json_get(value, "rows"), i)); i++) {
+			adopt_known_spelling(&g, row);
 			const json_t *current = current_decision(&g, json_text(row, "reason"));
 			const char *file = json_text(current, "file");
 			if (json_equal(row, json_array_get(json_get(current, "rows"), 0)) && strcmp(file, f->id) != 0)
@@ -348,19 +390,22 @@ int decisions_store(struct semester *t, json_t *groups, const char *path, struct
 	if (!json_object_size(groups))
 		return 0;
 	char *absolute = realpath(path, NULL);
-	const struct file f = { .term = t, .path = path, .id = hash_of(t, absolute ? absolute : path),
+	const struct file f = { .term = t, .path = path, .id = ledger_hash(&t->arena, absolute ? absolute : path),
 		.stored = semester_own(t, ledger_facts(&t->ledger, FACT_DECISION, e)),
 		.given = semester_own(t, json_object()), .originals = semester_own(t, json_object()) };
 	const char *key;
 	json_t *about;
 	free(absolute);
-	if (!f.stored)
+	const json_t *runs = f.stored ? semester_own(t, grade_runs(&t->ledger, e)) : NULL;
+	if (!runs)
 		return -1;
+	for (size_t i = 0; i < json_array_size(runs); i++)
+		find_old_history(&f, json_array_get(runs, i));
 	find_history(&f, groups);
 	json_object_foreach(groups, key, about) {
 		const struct group g = group_of(&f, key, about);
 		if (store_group(&g, e) != 0)
 			return -1;
 	}
-	return gradebook_require_format(t->ledger.book, GRADEBOOK_WITH_DECISIONS, e);
+	return 0;
 }

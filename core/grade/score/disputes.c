@@ -9,14 +9,10 @@
 #define TESTS " tests"
 
 /* Hashed, because a reason can name a student. */
-static const char *hash_of(struct semester *t, const char *text)
-{
-	return arena_printf(&t->arena, "%016llx", (unsigned long long)hash_bytes(0, text, strlen(text)));
-}
-
 static void add_fingerprint(struct semester *t, json_t *all, const char *subject, json_t *values)
 {
-	json_object_set_new(all, hash_of(t, subject), json_string(hash_of(t, ledger_json_text(&t->arena, values))));
+	struct arena *a = &t->arena;
+	json_object_set_new(all, ledger_hash(a, subject), json_string(ledger_hash(a, ledger_json_text(a, values))));
 	json_decref(values);
 }
 
@@ -38,12 +34,12 @@ json_t *dispute_state(struct semester *t, const struct student_lab *counts, cons
 {
 	json_t *ours = fingerprints(t, counts, false), *theirs = fingerprints(t, other, false), *value;
 	json_t *exact = fingerprints(t, counts, true), *state = json_object();
-	const char *subject, *lateness = hash_of(t, LATENESS), *tests = hash_of(t, TESTS);
+	const char *subject, *lateness = ledger_hash(&t->arena, LATENESS), *tests = ledger_hash(&t->arena, TESTS);
 	json_object_foreach(ours, subject, value)
 		if (!json_equal(value, json_get(theirs, subject)) && strcmp(subject, lateness) != 0)
 			json_object_set(state, subject, json_get(exact, subject));
 	/* A disputed waiver or choice of attempt changes these too, but entering it again settles everything. */
-	if (json_get(state, hash_of(t, "attempt")))
+	if (json_get(state, ledger_hash(&t->arena, "attempt")))
 		json_object_del(state, tests);
 	bool other_time = counts->counted && other->counted &&
 		strcmp(attempt_id(counts->counted), attempt_id(other->counted)) == 0 &&
@@ -75,5 +71,5 @@ int disputes_store(const struct ledger *l, json_t *disputes, struct err *e)
 		if (ledger_put_fact(l, FACT_DISPUTE, key, json_incref(fact), e) != 0)
 			return -1;
 	}
-	return n ? gradebook_require_format(l->book, GRADEBOOK_WITH_DECISIONS, e) : 0;
+	return 0;
 }

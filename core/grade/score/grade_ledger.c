@@ -21,6 +21,11 @@ const char *ledger_json_text(struct arena *a, const json_t *doc)
 	return text;
 }
 
+const char *ledger_hash(struct arena *a, const char *text)
+{
+	return arena_printf(a, "%016llx", (unsigned long long)hash_bytes(0, text, strlen(text)));
+}
+
 bool ledger_parse_member(json_t *row, const char *key)
 {
 	return json_object_set_new(row, key, json_loads(json_text(row, key), JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL)) == 0;

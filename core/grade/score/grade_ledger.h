@@ -67,6 +67,8 @@ json_t *ledger_facts(const struct ledger *, const char *kind, struct err *);
 int ledger_put_fact(const struct ledger *, const char *kind, const char *key, json_t *value, struct err *);
 /* The document as a string in the arena. */
 const char *ledger_json_text(struct arena *, const json_t *);
+/* 16 hexadecimal digits, for a stored key that must not reveal a student's name. */
+const char *ledger_hash(struct arena *, const char *text);
 /* Replaces a string member by the document in it. False if it is not JSON. */
 bool ledger_parse_member(json_t *row, const char *key);
 /* The same for each row. Takes ownership of the rows, and returns them; NULL and an error. */

@@ -14,8 +14,7 @@
 #include "lab.h"
 #include "rubric.h"
 
-/* Later formats have the tables of format 5. A gradebook gets them only with gradebook_require_format. */
-enum { BUSY_MS = 20000, FORMAT_VERSION = 5, FORMAT_NEWEST = GRADEBOOK_WITH_DECISIONS };
+enum { BUSY_MS = 20000, FORMAT_VERSION = 7 };
 
 /* Version 1, which dlab 0.2.0 wrote without a version number. */
 static const char CREATE[] =
@@ -78,6 +77,9 @@ static const char TO_VERSION_5[] =
 	"ALTER TABLE runs ADD COLUMN state TEXT;"
 	"PRAGMA user_version = 5;";
 
+/* Versions 6 and 7 add no tables, but have facts that earlier releases would misread, such as those of decisions.h. */
+static const char TO_VERSION_7[] = "PRAGMA user_version = 7;";
+
 struct gradebook {
 	sqlite3 *db;          /* owned */
 	char *path;           /* owned */
@@ -125,24 +127,16 @@ static int format_of(struct gradebook *g, struct err *e)
 static int migrate(struct gradebook *g, struct err *e)
 {
 	int version = format_of(g, e);
-	if (version > FORMAT_NEWEST)
+	if (version > FORMAT_VERSION)
 		return err_set(e, "%s has format version %d, but this dlab reads only versions up to %d; upgrade dlab", g->path,
-			version, FORMAT_NEWEST);
-	if (version >= FORMAT_VERSION)
+			version, FORMAT_VERSION);
+	if (version == FORMAT_VERSION)
 		return 0;
 	if (version < 0 || (version < 2 && (execute(g, CREATE, e) != 0 || execute(g, TO_VERSION_2, e) != 0)))
 		return -1;
 	if ((version < 3 && execute(g, TO_VERSION_3, e) != 0) || (version < 4 && execute(g, TO_VERSION_4, e) != 0))
 		return -1;
-	return execute(g, TO_VERSION_5, e);
-}
-
-int gradebook_require_format(struct gradebook *g, int format, struct err *e)
-{
-	char sql[32];
-	int version = format_of(g, e);
-	snprintf(sql, sizeof sql, "PRAGMA user_version = %d", format);
-	return version < 0 ? -1 : version < format ? execute(g, sql, e) : 0;
+	return version < 5 && execute(g, TO_VERSION_5, e) != 0 ? -1 : execute(g, TO_VERSION_7, e);
 }
 
 static struct gradebook *open_file(const char *folder, int flags, struct err *e)
@@ -540,8 +534,6 @@ int gradebook_import(struct gradebook *g, const char *folder, const char *more_s
 {
 	struct gradebook *part = gradebook_open(folder, e);
 	int rc = part ? change(g, "ATTACH ?1 AS part", (const char *[]){ part->path }, 1, e) : -1, code = SQLITE_DONE;
-	if (rc == 0)
-		rc = gradebook_require_format(g, format_of(part, e), e);
 	gradebook_close(part);
 	if (rc != 0)
 		return -1;

@@ -43,9 +43,6 @@ struct gradebook *gradebook_open(const char *folder, struct err *);
  * folder, and returns its format N. Otherwise 0; -1 and an error. */
 #define GRADEBOOK_BACKUP "grades-format-"
 int gradebook_back_up(const char *folder, struct err *);
-/* Raises the file's format, so that earlier releases refuse it. Call it before storing what they would misread. */
-enum { GRADEBOOK_WITH_OWN_TESTS = 6, GRADEBOOK_WITH_DECISIONS = 7 };
-int gradebook_require_format(struct gradebook *, int format, struct err *);
 /* How results record this program: "dlab 0.5.0 (build 0123456789ab)". Static. */
 const char *gradebook_build(void);
 /* Neither creates nor migrates the file. */

@@ -170,16 +170,6 @@ static int check_test_names(json_t *tests, bool (*is_own_test)(const void *ctx, 
 	return 0;
 }
 
-bool rubric_names_own_tests(const json_t *rubric)
-{
-	const char *name;
-	json_t *weight;
-	json_object_foreach(json_get(rubric, "tests"), name, weight)
-		if (!knows_test(name))
-			return true;
-	return false;
-}
-
 static int rename_former_tests(json_t *tests, struct err *e)
 {
 	int rc = 0;

@@ -31,7 +31,6 @@ enum { RUBRIC_STORMS_MAX = 10000 };
  * any for which `is_own_test` is true. */
 json_t *rubric_read(const char *path, bool (*is_own_test)(const void *ctx, const char *name), const void *ctx,
 	struct err *);
-bool rubric_names_own_tests(const json_t *);
 /* What "tests" gives a test of this assignment and lab. */
 double rubric_test_weight(const json_t *, const char *assignment, const char *lab, const char *test, double otherwise);
 /* 0 if it gives no number for this lab. The rubric may be NULL. */

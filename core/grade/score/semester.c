@@ -94,14 +94,6 @@ static int load_rubrics(struct semester *t, struct err *e)
 	return rc;
 }
 
-/* Earlier releases would ignore the weight of a test that is not a lab's own. */
-static int put_rubric(struct semester *t, const char *lab, json_t *fact, struct err *e)
-{
-	bool is_new = rubric_names_own_tests(json_get(fact, "rubric"));
-	int rc = ledger_put_fact(&t->ledger, "rubric", lab, fact, e);
-	return rc == 0 && is_new ? gradebook_require_format(t->ledger.book, GRADEBOOK_WITH_OWN_TESTS, e) : rc;
-}
-
 static json_t *with_late_days_of(const json_t *rubric, const json_t *other)
 {
 	json_t *copy = json_deep_copy(rubric), *late = json_get(other, "late");
@@ -124,8 +116,8 @@ int semester_store_rubric(struct semester *t, json_t *rubric, const char *path, 
 		json_t *own = is_default && before && semester_is_summary(t) ?
 			semester_own(t, with_late_days_of(rubric, json_get(before, "rubric"))) : rubric;
 		if (!is_default || !json_is_false(json_get(before, "default")))
-			rc = put_rubric(t, lab->name, json_pack("{s:O, s:o, s:b}", "rubric", own, "path",
-				json_string_nocheck(path ? path : ""), "default", is_default), e);
+			rc = ledger_put_fact(&t->ledger, "rubric", lab->name, json_pack("{s:O, s:o, s:b}", "rubric", own,
+				"path", json_string_nocheck(path ? path : ""), "default", is_default), e);
 		else if (path && !json_equal(rubric, json_get(before, "rubric")))
 			warning_add(t->warnings, "%s keeps the rubric that --rubric %s gave it; to replace that, pass --rubric %s",
 				lab->name, json_get_string(before, "path", ""), path);

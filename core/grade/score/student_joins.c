@@ -1,8 +1,8 @@
 #include "student_joins.h"
 
-#include "adjustments.h"
 #include <strings.h>
 
+#include "adjustments.h"
 #include "identity.h"
 #include "person_name.h"
 #include "semester_names.h"

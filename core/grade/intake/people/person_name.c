@@ -46,7 +46,7 @@ static uint32_t fold(uint32_t c)
 {
 	static const struct { uint32_t first, last, folded; } ranges[] = {
 		{ '`', '`', '\'' }, { 0xb4, 0xb4, '\'' }, { 0x2b9, 0x2bf, '\'' }, { 0x2018, 0x201b, '\'' },
-		{ 0x2032, 0x2032, '\'' }, { 0xff07, 0xff07, '\'' },
+		{ 0x2032, 0x2032, '\'' }, { 0xff07, 0xff07, '\'' }, { 0x201c, 0x201f, '"' },
 		{ 0xa0, 0xa0, ' ' }, { 0x2000, 0x200a, ' ' }, { 0x202f, 0x202f, ' ' }, { 0x3000, 0x3000, ' ' },
 		{ 0x2010, 0x2015, '-' }, { COMBINING, COMBINING_END - 1, 0 },
 	};

@@ -35,7 +35,7 @@ static const char *key_for_row(struct semester *t, const struct hold *h)
 	for (size_t i = 0; is_personal(h) && h->row && i < h->row->members_n; i++)
 		if (h->person == identity_person(h->row->identity, i)) {
 			const char *id = student_id(&t->student[h->row->member[i]]);
-			return arena_printf(&t->arena, "%s for %016llx", h->key, (unsigned long long)hash_bytes(0, id, strlen(id)));
+			return arena_printf(&t->arena, "%s for %s", h->key, ledger_hash(&t->arena, id));
 		}
 	for (size_t lab = 0; h->row && lab < t->labs_n; lab++)
 		if (t->lab[lab].named && h->row->student->lab[lab].attempts_n)

@@ -472,8 +472,8 @@ static void doubt_entry(struct entry_doubt *d, const char *facts, const char *de
 {
 	struct checker *c = d->checker;
 	struct student_result *row = row_of(c->results, d->student);
-	const char *key = arena_printf(c->arena, "%s %s %016llx", c->term->lab[d->lab].name, d->code,
-		(unsigned long long)hash_bytes(0, facts, strlen(facts)));
+	const char *key = arena_printf(c->arena, "%s %s %s", c->term->lab[d->lab].name, d->code,
+		ledger_hash(c->arena, facts));
 	bool needs_score = row && !row->exempt && !c->term->student[d->student].lab[d->lab].excuse;
 	if (!needs_score || is_confirmed(c, (struct hold){ d->code, key, row, CONFIRM_ALL, NULL }))
 		return;
@@ -605,7 +605,7 @@ static const char *basis_of(struct checker *c, const struct student_result *row)
 			basis = arena_printf(c->arena, "%s %zu %s %d", basis, s->attempts_n, json_text(s->late, "calculation"),
 				adjustment_of(s, "score") || adjustment_of(s, "attempt"));
 	}
-	return arena_printf(c->arena, "basis %016llx", (unsigned long long)hash_bytes(0, basis, strlen(basis)));
+	return arena_printf(c->arena, "basis %s", ledger_hash(c->arena, basis));
 }
 
 /* A person's "held" lists the doubts, as they are stored. `key` is that of the confirmation, or NULL. */
