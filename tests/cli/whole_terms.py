@@ -93,7 +93,7 @@ class Assignment:
 class WholeTerm:
     """A platform whose teams are a Group column of the roster."""
     has_times, knows_teams, has_extensions, has_excuses = True, True, False, False
-    lists_attempts = False
+    lists_attempts, takes_extra_credit = False, True
 
     def __init__(self, test, seed):
         self.test, self.random = test, random.Random(f"{type(self).__name__} {seed}")
@@ -204,7 +204,7 @@ class WholeTerm:
             said = self.give_times(a, said, found[1])
         if a.reworded:
             said = self.withdraw_old_reason(a)
-        if a.unseen:
+        if any(set(team) - a.excused for team in a.unseen):
             self.holds += 1
             unseen, a.unseen = a.unseen, {}
             a.work.update(unseen)
@@ -408,7 +408,7 @@ class WholeTerm:
             for a in self.graded:
                 cell, sent = self.expected(a, user, row[a.name]), a.scores.get(user)
                 right = None if isinstance(cell, str) else cell
-                if cell == "held":
+                if cell == "held" or (not self.takes_extra_credit and (right or 0) > a.maximum):
                     right = before.get(user) if a is delivered else sent
                 self.require(cell != "missing" and sent == right, f"{user} got {sent} in {a.name}: {cell}")
 
@@ -459,7 +459,7 @@ class GradescopeTerm(WholeTerm):
 
 
 class MoodleTerm(WholeTerm):
-    has_extensions = True
+    has_extensions, takes_extra_credit = True, False
 
     def open(self, a):
         groups = {user: a.teams.index(a.team_of(user)) + 1 for user in USERS} if "teams" in a.events else None
@@ -488,6 +488,9 @@ class MoodleTerm(WholeTerm):
         return a.site.worksheet()
 
     def deliver(self, a):
+        for row in self.test.rows("moodle-worksheet.csv"):
+            is_announced = f"Moodle will skip the score of {row['Full name']}" in self.log[-1]
+            self.require(is_announced == (float(row["Grade"]) > a.maximum), f"the warning is wrong about {row}")
         a.site.upload_worksheet(self.test.folder / "grades/moodle-worksheet.csv")
 
 
