@@ -22,7 +22,7 @@ struct grade_options {
 	const char *course_folder, *times, *adjust, *history;
 	struct buf forget; /* words */
 	bool recompute;    /* there are no submissions, only a gradebook */
-	bool total;        /* missing work is exported as 0 */
+	bool total;        /* see is_total in class_results.h */
 	bool box_given, seeds_given;
 	bool labs_recalled;     /* --labs was not given, and is that of the last run */
 	bool course_recalled;   /* the same for --course */

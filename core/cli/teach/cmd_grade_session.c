@@ -561,7 +561,7 @@ static int report_changes(const struct grade_session *s, struct semester *t, str
 	const json_t *changes = score_changes_find(t, e);
 	if (!changes)
 		return -1;
-	grade_show_changes(changes, s->o.dry_run);
+	grade_show_changes(score_changes_mark_held(t, changes), s->o.dry_run);
 	if (s->o.amendment.undo && json_array_size(changes) && !s->o.dry_run && !s->o.push)
 		puts("If you have imported or pushed these scores, send them again.");
 	if (removes_a_score(changes) && !s->o.dry_run)
@@ -642,7 +642,7 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 	if (rc == 0)
 		rc = check_export(s, &r, &check, &plan, e);
 	if (rc == 0)
-		rc = missing_work_report(&r, &check, e);
+		rc = missing_work_report(&r, &check, s->unused_zeros, e);
 	if (rc == 0 && !check.push && !s->o.push && !s->o.parts && exports_to_canvas(&r))
 		warn_of_unchecked_import(s, &r);
 	warnings_remove_repeated(s->class.warnings);
@@ -672,6 +672,12 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 
 static int show_history(const struct grade_session *s, struct semester *t, struct err *e)
 {
+	struct class_results r;
+	struct export_check check = { .out = "", .codes = (const char *[]){ NULL }, .title = s->o.assignment };
+	bool failed = class_results_read(&r, t, s->o.total, e) != 0 || open_holds_find(&check, &r, e) != 0;
+	class_results_done(&r);
+	if (failed)
+		return -1;
 	const json_t *lines = student_history(t, s->o.history, e);
 	grade_show_lines(lines);
 	return lines ? 0 : SEMESTER_BAD_INPUT;
@@ -869,7 +875,8 @@ static int select_zeros(struct grade_session *s, struct err *e)
 	if (!o->adjust || !o->labs_n || !path_same_file(o->adjust, path_join(&s->class.arena, o->out, MISSING_FILE)))
 		return 0;
 	json_t *last = grade_recall_options(o->out, &s->words);
-	bool is_current = missing_work_select(s->in.adjustments, s->labs, json_text(last, "labs"));
+	s->unused_zeros = json_array();
+	bool is_current = missing_work_select(s->in.adjustments, s->labs, json_text(last, "labs"), s->unused_zeros);
 	json_decref(last);
 	if (is_current)
 		return 0;

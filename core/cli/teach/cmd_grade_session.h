@@ -21,6 +21,7 @@ struct grade_session {
 	const char *desk;                     /* scratch files */
 	json_t *folders;                      /* owned; of a merge (ledger_merge.h) */
 	json_t *amended;                      /* owned; the report of grade_amend */
+	json_t *unused_zeros;                 /* owned; rows of missing.csv for other labs (missing_work.h) */
 	const char *former_course;            /* the folder that --course replaces, if it still exists; or NULL */
 	bool course_changed;                  /* since the last run */
 	bool read_files;                      /* the run has inputs that an undo would take back */

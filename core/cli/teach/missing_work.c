@@ -111,7 +111,7 @@ static void report_absentees(struct arena *a, struct export_check *check, const 
 		.problem = arena_printf(a, "%s: some students still have time to submit", lab) }, NULL);
 	add_finding(a, check, (struct export_finding){ .effect = "Left out", .students = found.excused,
 		.problem = arena_printf(a, "%s: you have excused some students", lab) },
-		"Excuse them on your platform too, which keeps any score that it has for them.");
+		"Excuse them on your platform too, which may still have a score for them.");
 	add_finding(a, check, (struct export_finding){ .effect = "Left out", .students = found.with_teammate,
 		.problem = arena_printf(a, "%s: some students have no submission, but a member of their group has", lab) },
 		arena_printf(a, "If that is the team's work, name it after the group and grade it again. Otherwise give them "
@@ -127,7 +127,7 @@ static void report_absentees(struct arena *a, struct export_check *check, const 
 		arena_printf(a, "To give them 0: %s %s/" MISSING_FILE, adjust, check->out));
 }
 
-int missing_work_report(struct class_results *r, struct export_check *check, struct err *e)
+int missing_work_report(struct class_results *r, struct export_check *check, const json_t *unused, struct err *e)
 {
 	struct semester *t = r->term;
 	struct buf rows = BUF_EMPTY;
@@ -135,6 +135,10 @@ int missing_work_report(struct class_results *r, struct export_check *check, str
 	for (size_t lab = 0; lab < t->labs_n && !check->is_shard && !check->has_pending_work; lab++) {
 		if (t->lab[lab].named && !has_anonymous_work(t, lab))
 			report_absentees(&r->arena, check, t->lab[lab].name, find_absentees(r, check->title, lab, &rows));
+	}
+	for (size_t i = 0; i < json_array_size(unused); i++) {
+		csv_add_field(&rows, json_text(json_array_get(unused, i), "student"));
+		buf_printf(&rows, ",%s,0," MISSING_REASON "\n", json_text(json_array_get(unused, i), "assignment"));
 	}
 	return forms_write(t->ledger.folder, MISSING_FILE, &rows, e);
 }
@@ -149,15 +153,15 @@ static bool lists_any(const char *list, const json_t *labs)
 	return found;
 }
 
-bool missing_work_select(json_t *rows, const json_t *labs, const char *last_labs)
+bool missing_work_select(json_t *rows, const json_t *labs, const char *last_labs, json_t *unused)
 {
-	if (!json_array_size(rows))
-		return !*last_labs || lists_any(last_labs, labs);
 	for (size_t i = json_array_size(rows); i-- > 0;) {
-		const json_t *row = json_array_get(rows, i);
+		json_t *row = json_array_get(rows, i);
 		const char *lab = json_text(row, "assignment");
-		if (is_missing_zero(row) && *lab && !json_get(labs, lab))
+		if (is_missing_zero(row) && *lab && !json_get(labs, lab)) {
+			json_array_insert(unused, 0, row);
 			json_array_remove(rows, i);
+		}
 	}
-	return json_array_size(rows);
+	return json_array_size(rows) || (*last_labs ? lists_any(last_labs, labs) : !json_array_size(unused));
 }

@@ -9,11 +9,11 @@
 
 #define MISSING_FILE "missing.csv"
 
-/* Adds findings to the check for each exported lab, and writes missing.csv. */
-int missing_work_report(struct class_results *, struct export_check *, struct err *);
-/* Each run rewrites that file, so a command that an earlier run printed may find other zeros in it. Removes the zeros
- * of labs that are not keys of `labs` from the file's rows. Returns false if the file was written for other labs;
- * `last_labs` are those of the last run, separated by commas. */
-bool missing_work_select(json_t *rows, const json_t *labs, const char *last_labs);
+/* Adds findings to the check for each exported lab, and writes missing.csv. The file keeps the rows `unused`. */
+int missing_work_report(struct class_results *, struct export_check *, const json_t *unused, struct err *);
+/* Each run rewrites that file, so a command that an earlier run printed may find other zeros in it. Moves the zeros
+ * of labs that are not keys of `labs` from the file's rows to `unused`. Returns false if the file was written for other
+ * labs; `last_labs` are those of the last run, separated by commas. */
+bool missing_work_select(json_t *rows, const json_t *labs, const char *last_labs, json_t *unused);
 
 #endif

@@ -370,7 +370,7 @@ static void add_totals_view(struct buf *b, const struct class_results *r)
 		bool has_hold = false;
 		for (size_t k = 0; k < r->labs_n; k++) {
 			bool is_held = student_held_work(r, s, r->lab[k]);
-			add_points_cell(b, !*s->problem && s->has_lab[k], is_held, s->points[k]);
+			add_points_cell(b, !*s->problem && s->has_lab[k] && !s->lacks_grade[k], is_held, s->points[k]);
 			has_hold |= is_held;
 		}
 		add_points_cell(b, !*s->problem, has_hold, s->total);

@@ -193,6 +193,14 @@ static int most_failed_first(const void *a, const void *b)
 		strcmp(x->test, y->test);
 }
 
+static bool has_named_score(const struct semester *t, const struct student *s)
+{
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		if (t->lab[lab].named && s->lab[lab].scored)
+			return true;
+	return false;
+}
+
 /* Missing work counts towards the points possible. */
 static void fill_column(struct class_results *r, size_t lab)
 {
@@ -211,7 +219,8 @@ static void fill_column(struct class_results *r, size_t lab)
 		if (*row->problem)
 			continue;
 		bool is_absent = !s->scored && (s->excuse || absence_has_extension(r->term, lab, s));
-		row->has_lab[k] = s->scored || (r->is_total && of->named && !s->problem && !is_absent);
+		bool is_in_total = r->is_total && of->named && has_named_score(r->term, row->student);
+		row->has_lab[k] = s->scored || (is_in_total && !s->problem && !is_absent);
 		row->lacks_grade[k] = s->problem || is_absent;
 		row->assigned_n += of->named && row->has_lab[k];
 		row->total += row->points[k] = s->points;

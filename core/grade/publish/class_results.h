@@ -38,7 +38,7 @@ struct test_result {
 struct class_results {
 	struct arena arena; /* holds the lists and strings */
 	struct semester *term;  /* borrowed */
-	bool is_total;      /* missing work in the named labs is exported as 0 */
+	bool is_total;      /* one score in the named labs is enough; a total counts missing work as 0 */
 	const char **row_name; /* for each of the term's students; NULL for one without a row */
 	struct student_result *student;
 	size_t n, graded;

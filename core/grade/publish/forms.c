@@ -36,9 +36,10 @@ static int write_all(const struct student_report *r, const char *folder, struct 
 	student_report_page(&text[PAGE], r);
 	if (!*r->problem || strcmp(r->problem, GRADING_UNFINISHED) == 0) {
 		form_junit(&text[JUNIT], r->grades, r->n);
-		form_autolab(&text[AUTOLAB], r->grades, r->n);
+		if (!r->provisional) /* a platform reads the score from this file, which cannot mark it */
+			form_autolab(&text[AUTOLAB], r->grades, r->n);
 	}
-	if (!*r->problem)
+	if (!*r->problem && !r->provisional)
 		form_classroom50(&text[CLASSROOM], r->grades, r->n);
 	int rc = 0;
 	for (int i = 0; i < FORMS; i++) {

@@ -313,10 +313,27 @@ json_t *score_changes_log(struct semester *t, struct err *e)
 		"ORDER BY c.recorded, c.rowid", NULL, 0, e));
 }
 
+json_t *score_changes_mark_held(struct semester *t, const json_t *changes)
+{
+	json_t *marked = semester_own(t, json_deep_copy(changes)), *seen = semester_own(t, json_object());
+	for (size_t i = json_array_size(marked); i-- > 0;) {
+		json_t *change = json_array_get(marked, i);
+		if (json_is_string(json_get(change, "person")))
+			ledger_parse_member(change, "person");
+		const struct student_lab *s = semester_find_work(t, change);
+		const char *key = s && s->hold_codes ? arena_printf(&t->arena, "%p", (const void *)s) : NULL;
+		if (!key || json_get(seen, key))
+			continue;
+		json_object_set_new(seen, key, json_true());
+		json_object_set_new(change, "new", json_sprintf("%s (held)", json_text(change, "new")));
+	}
+	return marked;
+}
+
 static int write_log(struct semester *t, struct err *e)
 {
 	static const char *const columns[] = { "recorded", "student", "lab", "old", "new", "reason", "run" };
-	const json_t *log = score_changes_log(t, e);
+	const json_t *log = score_changes_mark_held(t, score_changes_log(t, e));
 	struct buf b = BUF_EMPTY;
 	if (!log)
 		return -1;

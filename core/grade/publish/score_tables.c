@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "absences.h"
 #include "csv.h"
 #include "csv_table.h"
 #include "forms.h"
@@ -43,14 +44,21 @@ static void add_header(struct table *t, const char *before, const char *after)
 	buf_str(&t->text, after);
 }
 
-static void add_scores(struct table *t, const double *points, const char *after)
+/* Without a row, adds the points possible. Missing and excused work has points only as a part of a total. */
+static void add_scores(struct table *t, const struct student_result *row, const char *excused_in_canvas)
 {
-	for (size_t i = 0; !t->assignment && i < t->class->labs_n; i++)
-		if (t->has_column[i])
+	const struct class_results *r = t->class;
+	const double *points = row ? row->points : r->possible;
+	for (size_t i = 0; !t->assignment && i < r->labs_n; i++) {
+		const struct student_lab *s = row ? &row->student->lab[semester_lab_named(r->term, r->lab[i])] : NULL;
+		if (t->has_column[i] && (!s || (s->scored && !s->excuse)))
 			add_number(t, points[i]);
+		else if (t->has_column[i])
+			buf_printf(&t->text, ",%s", s->excuse && strcmp(s->excuse, EXCUSED_IN_CANVAS) == 0 ? excused_in_canvas : "");
+	}
 	if (t->assignment)
-		add_number(t, assignment_total(t->class, points));
-	buf_str(&t->text, after);
+		add_number(t, assignment_total(r, points));
+	buf_char(&t->text, '\n');
 }
 
 /* The columns that a roster adds to grades.csv. They come last, so that the others keep their positions. */
@@ -152,7 +160,7 @@ static void make_canvas(struct table *t)
 {
 	size_t anonymous = 0;
 	add_header(t, "Student,ID,SIS User ID,SIS Login ID,Section", "\n    Points Possible,,,,");
-	add_scores(t, t->class->possible, "\n");
+	add_scores(t, NULL, "");
 	for (struct cursor c = { 0 }; next_person(t, &c);) {
 		const char *name = person_display_name(c.person);
 		const char *row[] = { strstr(name, "Points Possible") ? "" : name, person_get(c.person, "canvas_id"),
@@ -162,7 +170,7 @@ static void make_canvas(struct table *t)
 			continue;
 		}
 		add_fields(t, row, ARRAY_LEN(row));
-		add_scores(t, c.result->points, "\n");
+		add_scores(t, c.result, "EX"); /* an empty cell would remove the excuse */
 	}
 	if (anonymous)
 		warning_add(t->warnings, "canvas.csv omits anonymous submissions, which Canvas cannot import; use --push");
@@ -193,7 +201,7 @@ static void make_moodle(struct table *t)
 			complete || by_email ? moodle_key(c.person, true) : "" };
 		if (*row[by_email]) {
 			add_fields(t, row, ARRAY_LEN(row));
-			add_scores(t, c.result->points, "\n");
+			add_scores(t, c.result, "");
 		} else if (numbers + emails && !json_get(c.person, "canvas_id") && !json_get(c.person, "unmatched")) {
 			warning_add(t->warnings, "moodle.csv omits \"%s\", whose %s is unknown", c.result->who,
 				by_email ? "email address" : "ID number");

@@ -20,7 +20,7 @@ static const char *platform_excuse(struct semester *t, size_t lab, const json_t 
 		strcasecmp(cell, "EX") == 0 ? cell : "");
 	if (strcmp(excuse, ROSTER_NOT_ASSIGNED) == 0)
 		return "Canvas does not assign it to them, or they have left the course";
-	return *excuse ? "in Canvas" : NULL;
+	return *excuse ? EXCUSED_IN_CANVAS : NULL;
 }
 
 /* Canvas gives its test student a hash as the login, no student number, and a name in the course's language. */

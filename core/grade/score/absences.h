@@ -12,6 +12,7 @@
 
 /* The reason in the rows of missing.csv. It is stored, and marks a zero that lapses when the work arrives. */
 #define MISSING_REASON "not submitted when the class was graded"
+#define EXCUSED_IN_CANVAS "in Canvas"
 
 /* Whether an adjustment's row came from that file. */
 bool is_missing_zero(const json_t *row);

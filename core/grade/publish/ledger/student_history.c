@@ -70,6 +70,8 @@ static int add_lab(struct semester *t, const struct student *student, size_t lab
 	const char *state = s->problem ? "not graded" : !s->scored ? "missing" :
 		arena_printf(&t->arena, "%.9g of %.9g points", grade_round(s->points), grade_round(t->lab[lab].possible));
 	add_line(lines, "%s: %s", t->lab[lab].name, absence_label(s) ? absence_label(s) : state);
+	if (s->hold_codes)
+		add_line(lines, "  Provisional, held back (%s): %s", s->hold_codes, s->hold_reason);
 	for (size_t i = 0; i < s->attempts_n; i++)
 		if (add_attempt(t, student, s->attempt[i], lines, e) != 0)
 			return -1;
@@ -84,7 +86,7 @@ static int add_lab(struct semester *t, const struct student *student, size_t lab
 
 static int add_student(struct semester *t, const struct student *s, json_t *lines, struct err *e)
 {
-	json_t *log = score_changes_log(t, e), *change;
+	json_t *log = score_changes_mark_held(t, score_changes_log(t, e)), *change;
 	if (json_array_size(lines))
 		json_array_append_new(lines, json_string(""));
 	add_line(lines, "%s", semester_student_label(t, s));
@@ -94,7 +96,7 @@ static int add_student(struct semester *t, const struct student *s, json_t *line
 	if (t->course && t->course->slip_days)
 		add_line(lines, "Slip days: %lld of %lld used", (long long)s->slip_days_used, (long long)t->course->slip_days);
 	for (size_t i = 0, shown = 0; (change = json_array_get(log, i)); i++) {
-		if (!ledger_parse_member(change, "person") ||
+		if (!json_is_object(json_get(change, "person")) ||
 		    person_index_find(&t->index, json_get(change, "person")) != (size_t)(s - t->student))
 			continue;
 		struct buf text = BUF_EMPTY;
