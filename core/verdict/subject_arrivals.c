@@ -2,6 +2,7 @@
  *
  * It makes no guess about the cause. If there are too many, it keeps the first arrival at each node, and then as varied
  * a sample as possible. A finding whose subject no message names gets the late and duplicate arrivals instead. */
+#include "body_text.h"
 #include "inquiry.h"
 #include "node_steps.h"
 
@@ -30,7 +31,13 @@ static size_t redundancy(const struct inquiry *q, const struct sample *s, const 
 	return alike;
 }
 
-/* Of equals, the latest. False if none is left. */
+static bool is_repeated_by(const struct inquiry *q, const struct event *e, const struct event *later)
+{
+	return e->src == later->src && e->dst == later->dst && e->type == later->type &&
+		body_hash(trace_body(q->trace, e)) == body_hash(trace_body(q->trace, later));
+}
+
+/* Of equals, the latest. A repetition comes with the first arrival that it repeats. False if none is left. */
 static bool add_least_redundant(const struct inquiry *q, struct sample *s, const uint64_t *listed, size_t n)
 {
 	size_t least = SIZE_MAX;
@@ -40,9 +47,15 @@ static bool add_least_redundant(const struct inquiry *q, struct sample *s, const
 		best = alike < least ? trace_at(q->trace, listed[n]) : best;
 		least = alike < least ? alike : least;
 	}
-	if (best)
+	if (!best)
+		return false;
+	while (!is_repeated_by(q, trace_at(q->trace, *listed), best))
+		listed++;
+	if (*listed != best->seq && redundancy(q, s, trace_at(q->trace, *listed)) != SIZE_MAX)
+		s->at[s->n++] = trace_at(q->trace, *listed);
+	if (s->n < SUBJECT_ARRIVALS_MAX)
 		s->at[s->n++] = best;
-	return best != NULL;
+	return true;
 }
 
 json_t *subject_arrivals(struct inquiry *q)

@@ -80,7 +80,7 @@ static const struct wording
 		"the same part of snapshot {0} as before it was restored: {x}", "{y}",
 		"does {a} save its whole part, "
 		"and leave the recorded balance and channel states unchanged when it restores them?", .kind = FINDING_SAFETY,
-		.lesson_rule = RULE_DURABILITY, .subject = SUBJECT("snapshot", "{0}", 0),
+		.lesson_rule = RULE_DURABILITY, .subject = SUBJECT("snapshot id", "{0}", 0),
 		.claims = { CLAIM('a', "returned its part"), CLAIM_WRONG('b', "returned another") } },
 	stale_deposit = { "Conservation: a deposit from before a restore is discarded", "the lab's guide, part 5",
 		"{a} still has {0} after restoring snapshot {1}, since no transfer has followed", "{x}",
@@ -324,23 +324,16 @@ static void need_deposits(struct play *p, int from, int to)
 	need_one_deposit_each(p, from, to);
 }
 
-/* The node's latest event of this kind and type; 0 if there is none. */
-static uint64_t latest_at(struct play *p, int node, int kind, const char *type)
-{
-	uint64_t latest = 0;
-	FOR_EVENTS(e, p, 0, kind, type)
-		latest = event_lane(e) == node ? e->seq : latest;
-	return latest;
-}
-
-/* The event that the wording of a wrong balance has as {b}. */
+/* The event that the wording of a wrong balance has as {b}: the node's last restore, or the only deposit since. */
 static uint64_t cause_of_balance(struct play *p, int node, const struct wording *words)
 {
-	uint64_t restored = latest_at(p, node, EVENT_REPLY, "restore_ok");
-	uint64_t deposit = latest_at(p, node, EVENT_RECV, "deposit");
-	if (words == &stale_deposit)
-		return deposit > restored ? deposit : 0;
-	return words == &wrong_restore ? restored : 0;
+	uint64_t restored = 0, deposit = 0, deposits = 0;
+	FOR_EVENTS(e, p, 0, EVENT_REPLY, "restore_ok")
+		restored = e->src == node ? e->seq : restored;
+	FOR_EVENTS(e, p, restored, EVENT_RECV, "deposit")
+		if (e->dst == node)
+			deposit = deposits++ ? 0 : e->seq;
+	return words == &stale_deposit ? deposit : words == &wrong_restore ? restored : 0;
 }
 
 static void need_balance(struct play *p, int node, int64_t expected, const struct wording *words, int64_t id)
@@ -498,7 +491,7 @@ static void need_discarded(struct play *p, size_t end, uint64_t restored)
 		for (int node = 0; node < play_nodes(p) && op_is(snapshot, "snapshot"); node++) {
 			const struct op *op = ask(p, node, body_with_id(p, "collect", snapshot->key), snapshot->key, 0);
 			if (op->status == OP_OK && markers_received(p, snapshot, node, restored) < play_nodes(p) - 1)
-				FAIL_AS(p, &stale_marker, .at = { op->return_seq, latest_at(p, node, EVENT_REPLY, "restore_ok") },
+				FAIL_AS(p, &stale_marker, .at = { op->return_seq, cause_of_balance(p, node, &wrong_restore) },
 					.n = { snapshot->key },
 					.text = { say_answer(p, op) });
 		}

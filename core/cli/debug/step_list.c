@@ -186,6 +186,16 @@ static void add_log_words(struct buf *b, const struct step_list *l, const struct
 	rows_print_text(b, &rows, e);
 }
 
+/* The copy that the network adds can arrive before the original. */
+static bool is_duplicate(const struct trace *t, const struct event *e)
+{
+	const struct event *sent = e->kind == EVENT_RECV ? trace_message(t, e->msg) : NULL;
+	for (uint64_t seq = sent ? sent->seq : e->seq; seq < e->seq; seq++)
+		if (trace_at(t, seq)->kind == EVENT_RECV && trace_at(t, seq)->msg == e->msg)
+			return true;
+	return false;
+}
+
 static int print_input(struct buf *b, const struct step_list *l, const struct event *e, bool is_brief)
 {
 	struct buf text = BUF_EMPTY, place = BUF_EMPTY;
@@ -198,7 +208,7 @@ static int print_input(struct buf *b, const struct step_list *l, const struct ev
 	}
 	if (request)
 		buf_printf(&text, "  (re: %llu)", (unsigned long long)request->seq);
-	if (e->kind == EVENT_RECV && e->why)
+	if (is_duplicate(l->trace, e))
 		buf_str(&text, "  (a duplicate)");
 	if (l->is_lockstep && !l->link[e->seq].next)
 		buf_str(&text, "  (no output)");
