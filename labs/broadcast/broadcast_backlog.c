@@ -69,14 +69,13 @@ static const char *hint_for_missing(struct play *p, const struct backlog *plan, 
 		"message did not carry?";
 }
 
-/* The value's first arrival after the partition, if it was never sent to the node that lacks it; else NULL. */
-static const struct event *dead_end(struct play *p, const struct op *broadcast, int lacking, uint64_t healed_seq)
+/* The value has spread since the partition, but was never sent to the node that lacks it. */
+static bool was_left_out(struct play *p, const struct op *broadcast, int lacking, uint64_t healed_seq)
 {
 	uint64_t end = trace_count(play_trace(p));
 	lane_set all = lanes_all_nodes(play_lanes(p));
-	if (next_carrying(p, EVENT_SEND, broadcast->value, broadcast->call_seq, end, all, lane_bit(lacking)))
-		return NULL;
-	return next_carrying(p, EVENT_RECV, broadcast->value, healed_seq, end, all, all & ~lane_bit(broadcast->node));
+	return !next_carrying(p, EVENT_SEND, broadcast->value, broadcast->call_seq, end, all, lane_bit(lacking)) &&
+		next_carrying(p, EVENT_RECV, broadcast->value, healed_seq, end, all, all & ~lane_bit(broadcast->node));
 }
 
 /* The last message with the value that was lost on its way to the node, if none arrived; else NULL. */
@@ -111,13 +110,13 @@ static const char *hint_for_silence(struct play *p, const struct op *broadcast, 
 static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, const struct op *read,
 	const struct backlog_run *run)
 {
-	const struct event *arrival = dead_end(p, broadcast, read->node, run->healed_seq);
-	const char *hint = !arrival ? hint_for_missing(p, &run->plan, broadcast, read) :
-		play_text(p, "%s received this value after the partition (%s), but no message to %s contains it. Is it queued "
-			"for that node, and does an acknowledgement clear only the values that its message carried?",
-			play_node_name(p, arrival->dst), hint_cite(p, arrival->seq), play_node_name(p, read->node));
+	const char *hint = !was_left_out(p, broadcast, read->node, run->healed_seq) ?
+		hint_for_missing(p, &run->plan, broadcast, read) :
+		play_text(p, "this value spread after the partition, but no message to %s contains it. Which node should have "
+			"queued it, and does an acknowledgement clear only the values that its message carried?",
+			play_node_name(p, read->node));
 	const struct event *lost = last_attempt(p, broadcast, read->node);
-	if (lost && !arrival && run->plan.silence_ms && !play_test(p)->config)
+	if (lost && run->plan.silence_ms && !play_test(p)->config)
 		hint = hint_for_silence(p, broadcast, lost);
 	const char *attempt = !lost ? "" : play_text(p, ". %s last sent it there at %s, %.1f s after it was submitted",
 		play_node_name(p, lost->src), say_time(p, lost->t_ns), (double)(lost->t_ns - broadcast->call_ns) / NS_PER_S);
@@ -128,12 +127,10 @@ static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, c
 		.seen = play_text(p, "%lld was submitted to %s at %s, and %s still did not have it %d s after the partition%s",
 			(long long)broadcast->value, play_node_name(p, broadcast->node), say_time(p, broadcast->call_ns),
 			play_node_name(p, read->node), (int)(run->plan.wait_ms / 1000), attempt),
-		.hint = hint, .evidence = { arrival ? arrival->seq : 0 },
-		.lesson_rule = RULE_NO_GIVING_UP,
+		.hint = hint, .lesson_rule = RULE_NO_GIVING_UP,
 		.subject = SUBJECT("value", say_number(p, broadcast->value), broadcast->call_seq),
 		.claims = { CLAIM(broadcast->return_seq, "acknowledged it"),
-			CLAIM_WRONG(lost ? lost->seq : 0, "last sent it"),
-			CLAIM(arrival ? arrival->seq : 0, "received it"), CLAIM_LACKS(read->return_seq, "lacks it") });
+			CLAIM_WRONG(lost ? lost->seq : 0, "last sent it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 /* The partition ends early for a node that replies slowly or retransmits very often, because that node would exceed the

@@ -178,32 +178,32 @@ static const struct event *reply_arrival(struct play *p, const struct store_requ
 	return NULL;
 }
 
-/* Adds the likeliest cause: a reply of the store that was in flight while `newer` made it obsolete. */
-static void explain_race(struct play *p, const struct store_log *log, const struct store_request *newer,
-	const struct op *get, struct finding *f)
+/* Adds each reply of the store that is about the value which the get returned, and was still in flight when `newer`
+ * made it obsolete. `source` wrote that value; it is NULL if the key had none. */
+static void explain_race(struct play *p, const struct store_log *log, const struct store_request *source,
+	const struct store_request *newer, const struct op *get, struct finding *f)
 {
-	for (const struct store_request *r = newer; r-- > log->at;) {
+	size_t late = 0, late_reads = 0;
+	for (const struct store_request *r = source ? source : log->at; r < newer; r++) {
+		if (r->key == get->key && r->is_write && r != source)
+			break;
 		const struct event *reply = r->key == get->key ? reply_arrival(p, r, get->return_seq) : NULL;
-		if (reply && reply->seq > newer->arrival->seq) {
-			f->seen = play_text(p,
-				"%s; the store executed a %s of %s at %s, before that put, but its reply arrived only at %s",
-				f->seen, r->is_write ? "write" : "read", play_node_name(p, reply->dst), say_time(p, r->arrival->t_ns),
-				say_time(p, reply->t_ns));
-			f->evidence[1] = r->arrival->seq;
-			f->evidence[2] = reply->seq;
-			f->property = r->is_write ? f->property : "no stale fills";
-			finding_add_claim(f, (struct finding_claim)CLAIM(reply->seq,
-				r->is_write ? "got an older write_ok" : "got the old value late"));
-			f->hint = r->is_write ?
-				"two puts raced. Does a put store its value in the cache? It should only delete the entry" :
-				"this looks like a stale fill after an invalidation. Does the cache accept a fill only with the key's "
-				"current lease token, which an invalidation cancels? Can a token be issued twice"
-				IF_CRASH(", even across a restart") "?";
-			return;
-		}
-		if (r->key == get->key && r->is_write)
-			return;
+		if (!reply || reply->seq < newer->arrival->seq)
+			continue;
+		late++;
+		late_reads += !r->is_write;
+		finding_add_claim(f, (struct finding_claim)CLAIM(reply->seq,
+			r->is_write ? "got an older write_ok" : "got the old value late"));
 	}
+	if (!late)
+		return;
+	f->seen = play_text(p, "%s; the store had executed %zu request%s for that value before the put, but %s only "
+		"after it", f->seen, late, late > 1 ? "s" : "", late > 1 ? "the replies arrived" : "the reply arrived");
+	f->property = late_reads ? "no stale fills" : f->property;
+	f->hint = !late_reads ? "two puts raced. Does a put store its value in the cache? It should only delete the entry" :
+		"this looks like a stale fill after an invalidation. Does the cache accept a fill only with the key's current "
+		"lease token, which an invalidation cancels? Can a token be issued twice"
+		IF_CRASH(", even across a restart") "?";
 }
 
 /* The put's web server sent nothing between the store's acknowledgement and its own. */
@@ -270,7 +270,7 @@ static _Noreturn void fail_stale(struct play *p, const struct store_log *log, co
 		f.hint = play_text(p, "%s sent no message to a cache server between write_ok and put_ok, and an earlier "
 			"invalidation does not cover this write. So %s", play_node_name(p, put->node), f.hint);
 	else if (!stale_ms)
-		explain_race(p, log, newer, get, &f);
+		explain_race(p, log, need_source(p, log, get), newer, get, &f);
 	const struct store_request *shared = shared_read(p, log, newer, get);
 	if (shared)
 		f.hint = play_text(p, "the get ended when the store's reply to an older read arrived (%s, before that put). "

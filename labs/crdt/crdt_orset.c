@@ -12,7 +12,7 @@
 #include "query.h"
 #include "swarm.h"
 
-enum { ROUNDS = 4, REQUESTS_PER_ROUND = 45 };
+enum { ROUNDS = 4, REQUESTS_PER_ROUND = 45, LISTED_REMOVES = 5 };
 
 static int64_t element_count(struct play *p)
 {
@@ -120,32 +120,15 @@ static const struct op *last_absence(struct play *p, const struct op *remove, co
 	return last;
 }
 
-/* The first arrival at the node of the read, after `since`, of a message with the element from a sender that had not
- * heard of the remove, although the receiver had. 0: none. */
-static uint64_t stale_arrival(struct play *p, const struct op *remove, const struct op *read, uint64_t since)
+static const char *why_back(struct play *p, const struct op *remove, const struct op *read, const struct op *absent)
 {
-	const struct event *e = NULL;
-	while ((e = next_carrying(p, EVENT_RECV, remove->key, e ? e->seq + 1 : since, read->return_seq, ~(lane_set)0,
-		lane_bit(read->node))))
-		if (was_known(p, remove->call_seq, e->seq, PAST_POSSIBLE) &&
-			!was_known(p, remove->call_seq, trace_message(play_trace(p), e->msg)->seq, PAST_POSSIBLE))
-			return e->seq;
-	return 0;
-}
-
-static const char *why_back(struct play *p, const struct op *remove, const struct op *read, const struct op *absent,
-	uint64_t stale)
-{
-	const char *old = !stale ? "" :
-		play_text(p, " A message that was sent before its sender knew of the remove arrived later (%s)",
-			hint_cite(p, stale));
 	if (absent)
 		return hint_diagnosis(p, absent->return_seq, 0, play_text(p, "%s had already dropped the element's tags at %s. "
-			"What stops a merge from bringing them back?%s", play_node_name(p, read->node),
-			say_time(p, absent->return_ns), old));
+			"What stops a merge from bringing them back?", play_node_name(p, read->node),
+			say_time(p, absent->return_ns)));
 	return crdt_why_missing(p, remove, read, play_text(p, "does a remove cover all tags of the element, from every "
-		"node, and what stops a merge from bringing them back?%s%s",
-		remove->node == read->node ? "" : " Does a node merge every state that it receives?", old));
+		"node, and what stops a merge from bringing them back?%s",
+		remove->node == read->node ? "" : " Does a node merge every state that it receives?"));
 }
 
 static void need_live_add(struct play *p, const struct updates *u, const struct op *read, int64_t element)
@@ -175,20 +158,18 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 	if (op_is(remove, "remove") && !crdt_possibly_saw(p, remove, add))
 		fail_undelivered(p, add, remove, read);
 	const struct op *absent = last_absence(p, remove, read, element);
-	uint64_t since = absent ? absent->return_seq : remove->call_seq;
-	uint64_t stale = op_is(remove, "remove") ? stale_arrival(p, remove, read, since) : 0;
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "observed remove: a remove cancels the adds that its node has seen",
 		.expected = play_text(p, "no %lld, because every add of it was removed", (long long)element),
 		.seen = play_text(p, "%s. %s, %s, but then %s", say_update(p, add),
 			add->node == remove->node ? "Later" : "Long enough after that add",
 			op_is(remove, "read") ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
 		.kind = FINDING_SAFETY,
-		.hint = why_back(p, remove, read, absent, stale),
+		.hint = why_back(p, remove, read, absent),
 		.lesson_rule = RULE_OBSERVED_REMOVE, .subject = subject_in_request(p, add, "element"),
 		.claims = { CLAIM(add->call_seq, "got its add"),
 			CLAIM(remove->return_seq, op_is(remove, "read") ? "no longer had it" : "acknowledged its remove"),
 			CLAIM(absent && absent != remove ? absent->return_seq : 0, "no longer had it"),
-			CLAIM(stale, "received an older state"), CLAIM_WRONG(read->return_seq, "has it") });
+			CLAIM_WRONG(read->return_seq, "has it") });
 }
 
 /* The read lacks the added element. It may list another one in its place. */
@@ -210,10 +191,27 @@ static void need_no_32_bit_twin(struct play *p, const struct op *add, const stru
 				.claims = { CLAIM(add->call_seq, "got its add"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
-static _Noreturn void fail_missing(struct play *p, const struct op *add, const struct op *remove, const struct op *read)
+/* No remove that the read may reflect knew of the add, so any of them may have cancelled it. */
+static _Noreturn void fail_missing(struct play *p, const struct updates *u, const struct op *add, const struct op *read)
 {
 	need_no_32_bit_twin(p, add, read);
-	if (!remove)
+	struct finding f = { .rule = "add wins: a remove cancels only the adds that its node has seen",
+		.expected = play_text(p, "%lld is present", (long long)add->key), .kind = FINDING_SAFETY,
+		.hint = crdt_why_missing(p, add, read,
+			"which tags did the add create, and which did each remove cover? Does every add get a new tag, even if the "
+			"element is present? Does a remove affect only known tags?"),
+		.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
+		.claims = { CLAIM(add->call_seq, "got its add"), CLAIM_LACKS(read->return_seq, "lacks it") } };
+	const char *list = "";
+	size_t n = 0;
+	for (size_t i = u->removes.n; i-- > 0;) {
+		const struct op *remove = u->removes.op[i];
+		if (!crdt_possibly_saw(p, read, remove) || n++ >= LISTED_REMOVES)
+			continue;
+		list = play_text(p, "%s%s%s", list, *list ? ", " : "", say_update(p, remove));
+		finding_add_claim(&f, (struct finding_claim)CLAIM(remove->call_seq, "got a remove"));
+	}
+	if (!n)
 		FAIL_OPS(p, OPS(add, read), .rule = "no lost updates: an element stays until it is removed",
 			.kind = FINDING_SAFETY, .expected = play_text(p, "%lld is present", (long long)add->key),
 			.seen = play_text(p, "%s, but %s", say_update(p, add), crdt_say_value(p, read)),
@@ -222,30 +220,17 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 			.lesson_rule = add->node == read->node ? RULE_READ_YOUR_WRITES : RULE_CONVERGENCE,
 			.subject = subject_in_request(p, add, "element"),
 			.claims = { CLAIM(add->call_seq, "got its add"), CLAIM_LACKS(read->return_seq, "lacks it") });
-	FAIL_OPS(p, OPS(add, remove, read), .rule = "add wins: a remove cancels only the adds that its node has seen",
-		.expected = play_text(p, "%lld is present", (long long)add->key), .kind = FINDING_SAFETY,
-		.seen = play_text(p, "%s. Without knowing of that add, %s. Then %s", say_update(p, add), say_update(p, remove),
-			crdt_say_value(p, read)),
-		.hint = crdt_why_missing(p, add, read,
-			"which tags did the add create, and which did the remove cover? Does every add get a new tag, even if the "
-			"element is present? Does a remove affect only known tags?"),
-		.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
-		.claims = { CLAIM(add->call_seq, "got its add"), CLAIM(remove->call_seq, "got a concurrent remove"),
-			CLAIM_LACKS(read->return_seq, "lacks it") });
+	f.seen = play_text(p, "%s. Without knowing of that add, %s%s. Then %s", say_update(p, add), list,
+		n > LISTED_REMOVES ? play_text(p, " (the latest of %zu removes)", n) : "", crdt_say_value(p, read));
+	play_fail_ops(p, OPS(add, read), f);
 }
 
 static void need_removed(struct play *p, const struct updates *u, const struct op *add, const struct op *read)
 {
-	const struct op *unaware = NULL;
-	for (size_t i = 0; i < u->removes.n; i++) {
-		const struct op *remove = u->removes.op[i];
-		if (!crdt_possibly_saw(p, read, remove))
-			continue;
-		if (crdt_possibly_saw(p, remove, add))
+	for (size_t i = 0; i < u->removes.n; i++)
+		if (crdt_possibly_saw(p, read, u->removes.op[i]) && crdt_possibly_saw(p, u->removes.op[i], add))
 			return;
-		unaware = remove;
-	}
-	fail_missing(p, add, unaware, read);
+	fail_missing(p, u, add, read);
 }
 
 static void need_all_removed(struct play *p, const struct updates *u, const struct op *read)
@@ -303,19 +288,16 @@ static bool lists(struct play *p, const struct op *read, int64_t element)
 static _Noreturn void fail_diverged(struct play *p, const struct updates *u, const struct op *with,
 	const struct op *without)
 {
-	const struct op *add = u->adds.op[u->adds.n - 1], *remove = u->removes.op[u->removes.n - 1];
-	FAIL_OPS(p, OPS(add, remove, with, without), .kind = FINDING_LIVENESS,
+	FAIL_OPS(p, OPS(with, without), .kind = FINDING_LIVENESS,
 		.rule = "convergence: replicas with the same updates have the same value",
 		.expected = play_text(p, "%lld on every node or on none, %.3g s after the last update and the last fault",
 			(long long)u->element, (double)day_settle_ms(p) / 1000),
-		.seen = play_text(p, "%s, but %s. Its last add and remove: %s, and %s", crdt_say_value(p, with),
-			crdt_say_value(p, without), say_update(p, add), say_update(p, remove)),
+		.seen = play_text(p, "%s, but %s", crdt_say_value(p, with), crdt_say_value(p, without)),
 		.hint = play_text(p, "either %s lacks an add, or %s lacks a tombstone. Do both reach every node, and is a "
 			"tombstone kept forever? A delayed message can still carry the add that it cancels",
 			play_node_name(p, without->node), play_node_name(p, with->node)),
-		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),
-		.claims = { CLAIM(add->call_seq, "got its add"), CLAIM(remove->call_seq, "got its remove"),
-			CLAIM_WRONG(with->return_seq, "has it"), CLAIM_LACKS(without->return_seq, "lacks it") });
+		.lesson_rule = RULE_CONVERGENCE, .subject = SUBJECT("element", say_number(p, u->element), 0),
+		.claims = { CLAIM_WRONG(with->return_seq, "has it"), CLAIM_LACKS(without->return_seq, "lacks it") });
 }
 
 static void need_same_membership(struct play *p, const struct crdt_history *h, const struct updates *u)

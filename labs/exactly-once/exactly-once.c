@@ -327,8 +327,8 @@ static const char *hint_overtaken(struct play *p, const struct op *read, const s
 		return NULL;
 	return hint_diagnosis(p, first_arrival(p, later, read->return_seq), first_arrival(p, add, read->return_seq),
 		play_text(p, "%sthe add of %lld reached n1 after %s's later add of %lld. Does n1 keep only the newest key per "
-		"front end, and mistake an older one for a duplicate?", preface, (long long)add->value,
-		play_node_name(p, add->node), (long long)later->value));
+		"front end, and mistake an older one for a duplicate? Or do both have the same key?", preface,
+		(long long)add->value, play_node_name(p, add->node), (long long)later->value));
 }
 
 /* The adds that reached n1 out of order sum to what the read lacks, within a tenth. NULL: they do not. */
@@ -352,17 +352,27 @@ static const char *hint_reordered(struct play *p, const struct op *read)
 		"missing amount. For example, ", (long long)late, late == missing ? "exactly" : "about"));
 }
 
-/* Where n1 received an add of an earlier incarnation with all the strings of this one, such as its key; or 0. */
+/* The retry that first brought the add to n1, if it lacks a string of the first attempt, such as its key; or 0. */
+static uint64_t rekeyed_retry(struct play *p, const struct op *add, uint64_t until)
+{
+	struct way pair = { .arrived = 2, .last = first_arrival(p, add, until) };
+	const struct event *first =
+		next_carrying(p, EVENT_SEND, add->value, add->call_seq, pair.last, lane_bit(add->node), lane_bit(SERVER));
+	pair.evidence[0] = first ? first->seq : 0;
+	return first && changed_string(p, &pair).s ? trace_at(play_trace(p), pair.last)->cause : 0;
+}
+
+/* Where n1 received another add with all the strings of this one, before a restart or a rekeyed retry; or 0. */
 static uint64_t earlier_use_of_key(struct play *p, const struct op *add, uint64_t until)
 {
 	uint64_t arrival = first_arrival(p, add, until), found = 0;
 	FOR_OPS(old, p, "add") {
-		if (old->node != add->node || old == add || old->call_seq > add->call_seq)
+		if (old->node != add->node || old == add)
 			continue;
 		struct way pair = { .arrived = 2, .evidence = { first_arrival(p, old, arrival) }, .last = arrival };
 		if (!pair.evidence[0] || changed_string(p, &pair).s)
 			continue;
-		if (found || !restarted(p, add->node, old->call_seq, add->call_seq))
+		if (found || !(restarted(p, add->node, old->call_seq, add->call_seq) || rekeyed_retry(p, add, until)))
 			return 0; /* strings that several adds share need not be a key */
 		found = pair.evidence[0];
 	}
@@ -384,7 +394,8 @@ static const char *hint_lost(struct play *p, const struct op *read, const struct
 			"add_ok came before n1 had received this delta. Does the front end wait for n1's acknowledgement?");
 	uint64_t reused = has_unique_delta(p, add) ? earlier_use_of_key(p, add, read->return_seq) : 0;
 	if (reused)
-		return hint_diagnosis(p, reused, w.evidence[0], LIFE);
+		return hint_diagnosis(p, reused, w.evidence[0], !rekeyed_retry(p, add, read->return_seq) ? LIFE :
+			"the retry of this add has the key of another add. Does every copy of a request keep its first key?");
 	if (w.restarted || restarted(p, SERVER, add->return_seq, read->return_seq))
 		return ON_DISK;
 	if (had_a_life(p, add->node, add->call_seq))
@@ -514,6 +525,9 @@ static struct finding_claim front_end_mistake(struct play *p, enum counter_wrong
 	if (changed.s)
 		return (struct finding_claim)CLAIM_WRONG(trace_message(t, trace_at(t, w.last)->msg)->seq,
 			play_text(p, "retried with a new %s", play_quote(p, changed)));
+	uint64_t retry = wrong == COUNTER_LOST && has_unique_delta(p, add) ? rekeyed_retry(p, add, read->return_seq) : 0;
+	if (retry && earlier_use_of_key(p, add, read->return_seq))
+		return (struct finding_claim)CLAIM_WRONG(retry, "retried with another add's key");
 	if (wrong == COUNTER_REFUSED)
 		return (struct finding_claim)CLAIM_WRONG(add->return_seq, "sent a definite error");
 	bool is_early = wrong == COUNTER_LOST && add->node != SERVER && w.before_answer == 0;

@@ -301,7 +301,7 @@ static const struct order *check_relay(struct simulation *s, const struct event 
 		if (!step->seq || step->seq > e->seq || json_get_int(sent, "id", 0) != o->campaign + 1 ||
 			strcmp(json_get_string(sent, "order", ""), order_name(o->attack)) != 0)
 			continue;
-		if (o->invalid && (!suspect || !has_path_of(s, sent, suspect->content, e->src)))
+		if (o->invalid && has_path_of(s, sent, o, e->src))
 			suspect = step;
 		if (o->invalid || (nodes_of(o) & lane_bit(e->dst)))
 			continue;
@@ -313,8 +313,7 @@ static const struct order *check_relay(struct simulation *s, const struct event 
 	FAIL_AS(s->p, &wrong_relay, .at = { e->seq, suspect ? suspect->seq : 0 },
 		.text = { play_quote(s->p, e->text), lane_name(play_lanes(s->p), e->dst),
 			suspect ? play_text(s->p, ". It had received %s", suspect->what) : "" },
-		.n = { json_get_int(sent, "id", 0) },
-		.lesson_rule = suspect && has_path_of(s, sent, suspect->content, e->src) ? rule_against(suspect) : 0);
+		.n = { json_get_int(sent, "id", 0) }, .lesson_rule = rule_against(suspect));
 }
 
 /* `told` gets the nodes that were sent each order of each campaign in time. */
@@ -355,20 +354,25 @@ static void check_campaign(struct simulation *s, const struct campaign *c, const
 {
 	bool decided = decided_attack(s->p, c, s->g->subject);
 	const struct step *retreat = check_order(s, c, false, told[false]), *attack = check_order(s, c, true, told[true]);
-	const struct step *suspect = NULL;
+	const struct step *suspect = NULL; /* the only invalid order that explains the decision */
+	int invalid = 0, rule = 0;         /* the rule that forbids all such orders */
 	if (decided == (attack && !retreat))
 		return;
 	for (const struct step *step = s->g->steps; step < s->g->steps + s->g->done; step++) {
 		const struct order *o = order_in(step, c);
-		suspect = o && o->invalid && o->attack == decided && !(decided ? attack : retreat) ? step : suspect;
+		if (!o || !o->invalid || o->attack != decided || (decided ? attack : retreat))
+			continue;
+		rule = !invalid || rule == rule_against(step) ? rule_against(step) : 0;
+		suspect = invalid++ ? NULL : step;
 	}
 	FAIL_AS(s->p, &wrong_choice, .n = { c->id },
 		.at = { c->ops[s->g->subject]->return_seq, attack ? attack->seq : 0, retreat ? retreat->seq : 0,
 			suspect ? suspect->seq : 0 },
 		.text = { order_name(!decided), order_name(decided),
 			attack && retreat ? "attack and retreat" : attack ? "attack" : retreat ? "retreat" : "none",
-			suspect ? play_text(s->p, ". It had also received %s", suspect->what) : "" },
-		.lesson_rule = rule_against(suspect));
+			suspect ? play_text(s->p, ". It had also received %s", suspect->what) :
+				invalid ? play_text(s->p, ". It had also received %d invalid copies of that order", invalid) : "" },
+		.lesson_rule = rule);
 }
 
 void generals_play_history(struct play *p)

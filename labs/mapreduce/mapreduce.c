@@ -179,31 +179,27 @@ static const char *key_read_by(struct play *p, const struct event *read)
 /* Words are missing, and a worker has crashed since it read a page during this job. */
 static void need_no_lost_output(struct play *p, const struct op *op, const json_t *seen, const json_t *right)
 {
-	uint64_t read = 0, crash = 0;
+	struct finding f = { .rule = "Correct output: the result matches a sequential run", .kind = FINDING_SAFETY,
+		.hint = "a worker crashed after it had asked for pages. What became of their pairs? Does a reducer report "
+			"missing pairs, even its own? Were those pages mapped again, and were they fetched before n1 replied?",
+		.property = "exactly-once processing", .subject = SUBJECT("job", op->f, op->call_seq) };
 	if (json_object_size(seen) >= json_object_size(right))
 		return;
-	for (uint64_t seq = op->call_seq; seq < op->return_seq && !crash; seq++) {
+	lane_set readers = 0;
+	for (uint64_t seq = op->call_seq; seq < op->return_seq; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->kind == EVENT_SEND && lane_is_service(play_lanes(p), e->dst))
-			crash = blamed_crash(p, lane_bit(e->src), read = seq, op->return_seq);
+			readers |= lane_bit(e->src);
+		if (e->kind == EVENT_KILL && (readers & lane_bit(e->src)) && if_blamed(p, seq))
+			finding_add_claim(&f, (struct finding_claim)CLAIM(seq, "crashed"));
 	}
-	if (!crash)
+	if (!f.claims[0].says)
 		return;
-	const struct event *lost = trace_at(play_trace(p), read);
-	const char *key = key_read_by(p, lost);
-	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run", .kind = FINDING_SAFETY,
-		.expected = play_text(p, "%zu different words", json_object_size(right)),
-		.seen = play_text(p, "the result has %zu", json_object_size(seen)),
-		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for \"%s\" at %s, and crashed at %s. What became "
-			"of that page's pairs? Does a reducer report missing pairs, even its own? Were those pages mapped again, "
-			"and were they fetched before n1 replied?",
-			play_node_name(p, lost->src), key, say_time(p, lost->t_ns),
-			say_time(p, trace_at(play_trace(p), crash)->t_ns))),
-		.evidence = { read, crash },
-		.property = "exactly-once processing",
-		.subject = SUBJECT("job", op->f, op->call_seq),
-		.claims = { CLAIM(read, play_text(p, "read %s", key)), CLAIM(crash, "crashed"),
-			CLAIM_WRONG(op->return_seq, play_text(p, "returned only %zu words", json_object_size(seen))) });
+	f.expected = play_text(p, "%zu different words", json_object_size(right));
+	f.seen = play_text(p, "the result has %zu", json_object_size(seen));
+	finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(op->return_seq,
+		play_text(p, "returned only %zu words", json_object_size(seen))));
+	play_fail_ops(p, OPS(op), f);
 }
 
 /* Another job that began before this one ended has the page. */

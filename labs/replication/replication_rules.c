@@ -48,16 +48,16 @@ static bool is_older(const struct op *write, const struct op *other)
 	return other && (!write || (write->status == OP_OK && write->return_seq < other->call_seq));
 }
 
-/* The last arrival of the read's value at its node since the earlier read; 0: none. */
-static uint64_t old_arrival(struct play *p, const struct op *earlier, const struct op *read)
+/* The next message since the earlier read that brought the old value without the newer one; 0: none. */
+static uint64_t old_arrival(struct play *p, const struct op *earlier, const struct op *read, uint64_t after)
 {
 	int64_t value = repl_value_in(p, read->answer);
 	const struct event *e = NULL;
-	uint64_t last = 0;
-	while (value != LIN_NIL && (e = next_carrying(p, EVENT_RECV, value, e ? e->seq + 1 : earlier->return_seq,
-		read->return_seq, ANY_LANE, lane_bit(read->node))))
-		last = e->seq;
-	return last;
+	while (value != LIN_NIL && (e = next_carrying(p, EVENT_RECV, value, (e ? e->seq : after) + 1, read->return_seq,
+		ANY_LANE, lane_bit(read->node))))
+		if (!text_holds_number(trace_body(play_trace(p), e), repl_value_in(p, earlier->answer)))
+			return e->seq;
+	return 0;
 }
 
 static const char *why_going_back(struct play *p, bool restarted, uint64_t arrival)
@@ -74,8 +74,8 @@ static const char *why_going_back(struct play *p, bool restarted, uint64_t arriv
 static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, const struct op *read)
 {
 	uint64_t kill = blamed_crash(p, lane_bit(read->node), earlier->return_seq, read->return_seq);
-	uint64_t arrival = old_arrival(p, earlier, read);
-	FAIL_OPS(p, OPS(earlier, read), .rule = "monotonic reads: a node never goes back to an older value",
+	uint64_t arrival = old_arrival(p, earlier, read, earlier->return_seq);
+	struct finding f = { .rule = "monotonic reads: a node never goes back to an older value",
 		.expected = play_text(p, "%s or a newer value for key %s", play_quote(p, json_member(earlier->answer, "value")),
 			play_quote(p, json_member(read->request, "key"))), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s; %s, %s", repl_say_read(p, earlier), kill ? "after a restart" : "later",
@@ -83,8 +83,10 @@ static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, 
 		.hint = why_going_back(p, kill && !arrival, arrival), .evidence = { kill },
 		.lesson_rule = kill ? RULE_DURABILITY : RULE_NO_GOING_BACK,
 		.subject = subject_in_request(p, read, "key"),
-		.claims = { claim_result(p, earlier, "value"), CLAIM(kill, "crashed"),
-			CLAIM(arrival, "got the old value again"), claim_wrong_result(p, read, "value") });
+		.claims = { claim_result(p, earlier, "value"), CLAIM(kill, "crashed"), claim_wrong_result(p, read, "value") } };
+	for (; arrival; arrival = old_arrival(p, earlier, read, arrival))
+		finding_add_claim(&f, (struct finding_claim)CLAIM(arrival, "got the old value again"));
+	play_fail_ops(p, OPS(earlier, read), f);
 }
 
 void need_no_going_back(struct play *p)

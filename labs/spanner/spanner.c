@@ -57,30 +57,6 @@ static void play_shard_storm(struct play *p)
 
 /* --- histories --- */
 
-/* An anomaly numbers the transactions in the order of the history. */
-static const struct op *nth_txn(struct play *p, size_t n)
-{
-	FOR_OPS(op, p, NULL)
-		if (txn_of(p, op) && n-- == 0)
-			return op;
-	return NULL;
-}
-
-/* A read_ok with a lock that reached the coordinator of a transaction whose read missed an append; or 0. */
-static uint64_t lock_met_by_reader(struct play *p, const struct txn_anomaly *x)
-{
-	for (size_t i = 0; i < x->edges_n; i++) {
-		const struct op *reader = x->edges[i].why == TXN_RW ? nth_txn(p, x->edges[i].from) : NULL;
-		if (!reader)
-			continue;
-		FOR_EVENTS(e, p, reader->call_seq, EVENT_RECV, "read_ok")
-			if (e->seq < reader->return_seq && e->dst == reader->node &&
-				json_get_int(play_json(p, e->text), "lock", 0) > 0)
-				return e->seq;
-	}
-	return 0;
-}
-
 /* -1 if n1 is the timestamp oracle. */
 static int64_t epsilon_ms(struct play *p)
 {
@@ -101,14 +77,10 @@ static const char *hint_for(struct play *p, const struct txn_anomaly *x)
 	if (x->kind == TXN_LOST_UPDATE || x->kind == TXN_INCOMPATIBLE)
 		return "one append has replaced another in the same key. Does a refused prewrite or primary commit abort the "
 			"transaction?";
-	uint64_t lock = lock_met_by_reader(p, x);
-	if (lock)
-		return hint_diagnosis(p, lock, 0, "a read missed an append, and its coordinator was told of a lock meanwhile. "
-			"Do reads wait for locks?");
 	if (x->kind != TXN_G_SINGLE && x->kind != TXN_NONADJACENT)
 		return "follow the messages for the keys in the verdict, and compare their timestamps";
-	return has_truetime ? "a read missed an append. Do the reads wait until earliest > start_ts?" :
-		"a read missed an append. Compare the reader's start_ts with the writer's commit_ts";
+	return has_truetime ? "a read missed an append. Do the reads wait until earliest > start_ts, and for locks?" :
+		"a read missed an append. Compare the reader's start_ts with the writer's commit_ts. Do reads wait for locks?";
 }
 
 static void begin(struct play *p)

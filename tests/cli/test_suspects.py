@@ -26,6 +26,15 @@ class Suspects(Case):
         node = ROOT / f"tests/wrong/{name}.py"
         return self.fail_test(node.parent.name, header(node, "test").split()[0], seed_of(node), node)
 
+    def fail_edited(self, lab, test, seed, *edits):
+        """The reference, with each (old, new) replaced."""
+        source = (ROOT / f"solutions/{lab}/python/{lab}.py").read_text()
+        for old, new in edits:
+            self.assertIn(old, source)
+            source = source.replace(old, new)
+        (self.work / "node.py").write_text(source)
+        return self.fail_test(lab, test, seed, "node.py")
+
     def fail_changed(self, lab, test, seed, line, added):
         """The reference, with more code after a line."""
         source = (ROOT / f"solutions/{lab}/python/{lab}.py").read_text()
@@ -74,6 +83,47 @@ class Suspects(Case):
                 counts.append(int(copies[1]))
                 self.assertEqual(len(self.claims("received")), min(counts[-1], 5))
         self.assertGreater(max(counts), 2)
+
+    def test_a_message_that_only_names_a_key_does_not_hand_it_over(self):
+        stored = 'self.awaited.remove(msg["src"])\n'
+        announce = '''for key in part:
+                for peer in self.node.node_ids:
+                    self.node.send(peer, {"type": "moved", "key": key})
+                del self.table[key]'''
+        self.fail_edited("shard", "directory", 1, (stored, f"{stored}            {announce}\n"),
+                         ("    def save(self):\n",
+                          '    def save(self):\n        self.node.on("moved", lambda msg: None)\n'))
+        events = self.events()
+        received, = self.claims("received the key")
+        self.assertEqual(events[received["seq"]]["type"], "take")
+        self.assertEqual(events[self.claims("does not list it")[0]["seq"]]["src"], events[received["seq"]]["dst"])
+
+    def test_every_remove_that_may_have_cancelled_an_add_is_listed(self):
+        self.fail_edited("crdt", "orset-rounds", 1,
+                         ('self.adds[f"{self.node.node_id}.{self.counter}"] = element',
+                          'self.adds[f"any.{self.counter}.{element}"] = element'))
+        removes = re.findall(r"n\d removed", self.run_report["seen"])
+        self.assertGreater(len(removes), 1)
+        self.assertEqual(len(self.claims("got a remove")), len(removes))
+
+    def test_an_entry_without_a_readable_term_is_given_none(self):
+        handler = "    def on_append_entries(self, src, body):\n"
+        forget = "        del self.log[self.commit:]\n        self.reported = None\n        self.report()\n"
+        self.fail_edited("raft-kv", "map-basic", 1, (handler, handler + forget),
+                         ('"entries": entries,', '"entries": [[entry] for entry in entries],'),
+                         ('body["entries"]', '[entry for entry, in body["entries"]]'))
+        self.assertRegex(self.run_report["expected"], r"keeps entry \d+ unless")
+
+    def test_a_duplicate_is_the_copy_that_arrives_later(self):
+        self.fail_wrong("two-phase-commit/applies_twice")
+        look, first, overtaken = self.dlab("replay --steps --all"), {}, 0
+        for seq, event in self.events().items():
+            row = event["kind"] == "recv" and re.search(rf"^\W*{seq} .* <- .*", look, re.M)
+            is_first = event["kind"] == "recv" and first.setdefault(event["msg"], seq) == seq
+            if row:
+                self.assertEqual("(a duplicate)" in row[0], not is_first, row[0])
+                overtaken += is_first and event.get("copy", False)
+        self.assertGreater(overtaken, 0)
 
 
 if __name__ == "__main__":

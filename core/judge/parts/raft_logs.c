@@ -12,13 +12,13 @@
 
 static const struct wording
 	lost_entry = { "Durability: an acknowledged entry stays in the log", PAPER "5.3, and Figure 2",
-		"{a} keeps entry {0} (term {1}) unless a later leader replaces it, because its leader counts this copy",
+		"{a} keeps entry {0}{x} unless a later leader replaces it, because its leader counts this copy",
 		"{a} acknowledged it at {@a}. At {@b} it reported a log that ends at index {2} (term {3})", NULL,
 		.kind = FINDING_SAFETY, .property = "log durability", .subject = SUBJECT("log index", "{0}", 'a'),
 		.claims = { CLAIM('a', "acknowledged it"), CLAIM('c', "restarted"),
 			CLAIM_WRONG('b', "ends its log at {2} (term {3})") } },
 	cut_too_much = { "Durability: an acknowledged entry stays in the log", PAPER "5.3, and Figure 2",
-		"{a} keeps entry {0} (term {1}), which is committed, so that no leader's log conflicts with it",
+		"{a} keeps entry {0}{x}, which is committed, so that no leader's log conflicts with it",
 		"{a} acknowledged it at {@a}, and rejected an append_entries at {@c}. At {@b} its log ended at index {2}",
 		"what does {a} delete when the consistency check fails? Entries before the conflict may be committed, even if "
 		"it does not know that yet", .kind = FINDING_SAFETY,
@@ -146,8 +146,8 @@ static bool may_be_partial(const struct raft *r, struct play *p, const struct ra
 		if (!may_be_position(r, p, lower.key) && !(is_short && may_be_count(p, lower.key)))
 			continue;
 		if (!lower.is_named)
-			play_skip(p, with_rule(p, RAFT_KEPT_ENTRIES, "log durability"), play_text(p,
-				"`%s` in `append_entries_ok` may mean that fewer entries were stored",
+			play_skip(p, with_rule(p, "whether the entries of those replies stay in the log", "log durability"),
+				play_text(p, "`%s` in some `append_entries_ok` replies may mean that fewer entries were stored",
 				play_quote(p, slice_of(lower.key))));
 		return true;
 	}
@@ -301,8 +301,9 @@ void raft_logs_report(struct raft *r, struct play *p, const struct event *e, int
 	}
 	uint64_t restart = n->start_seq > a->seq && !n->state_seq ? n->start_seq : 0;
 	uint64_t rejection = a->is_committed ? last_rejection(p, e->src, a->seq) : 0;
+	const char *term = a->term > 0 ? play_text(p, " (term %lld)", (long long)a->term) : "";
 	if (rejection && (!restart || a->was_loaded))
-		FAIL_AS(p, &cut_too_much, .at = { a->seq, e->seq, rejection },
+		FAIL_AS(p, &cut_too_much, .at = { a->seq, e->seq, rejection }, .text = { term },
 			.n = { a->index, a->term, last_index, last_term });
 	bool by_snapshot = restart ? n->torn_seq > a->seq : last_index == r->log.node[e->src].index ||
 		(e->cause && event_is(p, trace_at(play_trace(p), e->cause), "install_snapshot"));
@@ -312,7 +313,7 @@ void raft_logs_report(struct raft *r, struct play *p, const struct event *e, int
 	else if (compacts_logs(p) && by_snapshot)
 		property = "snapshot durability";
 	FAIL_AS(p, &lost_entry, .at = { a->seq, e->seq, restart }, .n = { a->index, a->term, last_index, last_term },
-		.hint = lost_entry_hint(p, n, e->cause, last_index), .property = property);
+		.text = { term }, .hint = lost_entry_hint(p, n, e->cause, last_index), .property = property);
 }
 
 /* --- votes --- */

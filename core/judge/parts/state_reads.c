@@ -104,19 +104,20 @@ static const struct event *sent_with_reply(struct play *p, const struct op *op)
 	return NULL;
 }
 
-/* Of the rejected requests between two reads, the last on which its node also sent a message, or else the only one. */
+/* The only rejected request between two reads, or the only one on which its node also sent a message; or NULL. */
 static const struct op *suspect_rejection(struct play *p, const struct op *before, const struct op *after)
 {
 	const struct op *last = NULL, *acted = NULL;
-	size_t count = 0;
+	size_t count = 0, acts = 0;
 	FOR_OPS(op, p, NULL) {
 		if (op->call_seq <= before->call_seq || op->call_seq >= after->call_seq || op->code != ERROR_MALFORMED)
 			continue;
 		last = op;
 		count++;
-		acted = sent_with_reply(p, op) ? op : acted;
+		if (sent_with_reply(p, op))
+			acted = acts++ ? NULL : op;
 	}
-	return acted || count != 1 ? acted : last;
+	return count == 1 ? last : acted;
 }
 
 static bool has_result(const struct op *op)

@@ -5,6 +5,7 @@
 
 #include "carried.h"
 #include "compare.h"
+#include "field.h"
 #include "inject.h"
 #include "op_claims.h"
 #include "query.h"
@@ -104,14 +105,16 @@ static const struct op *last_write(struct play *p, const char *key)
 	return last;
 }
 
-/* The last arrival of a message from another node that named the key, other than a reply; 0: none. */
-static uint64_t last_arrival(struct play *p, const char *key, lane_set at)
+/* The last arrival of the write's key with its value from another node; or 0. A reply to a request for that key only
+ * relays the value. */
+static uint64_t last_arrival(struct play *p, const struct op *write, const char *key, lane_set at)
 {
 	const struct trace *t = play_trace(p);
-	for (uint64_t seq = trace_count(t); seq > 0; seq--) {
+	for (uint64_t seq = trace_count(t); write && seq > write->call_seq; seq--) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind == EVENT_RECV && (at & lane_bit(e->dst)) && lane_is_node(play_lanes(p), e->src) &&
-			!trace_request(t, e) && message_names_key(p, e, key))
+			message_names_key(p, e, key) && text_holds_value(trace_body(t, e), field_value(write->request, "value")) &&
+			!(trace_request(t, e) && message_names_key(p, trace_request(t, e), key)))
 			return seq;
 	}
 	return 0;
@@ -135,7 +138,7 @@ static _Noreturn void fail_missing(struct play *p, const struct shares *s, const
 	for (size_t i = 0; i < n; i++)
 		missing += shares_keeper(s, keys[i]) < 0;
 	const struct op *write = last_write(p, first), *change = change_after(p, write);
-	uint64_t arrival = last_arrival(p, first, scene_all(p));
+	uint64_t arrival = last_arrival(p, write, first, scene_all(p));
 	int holder = arrival ? trace_at(play_trace(p), arrival)->dst : write ? write->node : 0;
 	uint64_t crash = blamed_crash(p, lane_bit(holder), write ? write->call_seq : 1, s->list[holder]->return_seq);
 	const char *property = change ? PROPERTY_COMPLETED_CHANGES : PROPERTY_SINGLE_OWNERSHIP;
@@ -161,7 +164,7 @@ static _Noreturn void fail_twice(struct play *p, const struct shares *s, const s
 		twice += strcmp(s->item[i - 1].key, s->item[i].key) == 0;
 	const struct op *write = last_write(p, a->key);
 	lane_set both = lane_bit(a->node) | lane_bit(b->node);
-	uint64_t arrival = last_arrival(p, a->key, both);
+	uint64_t arrival = last_arrival(p, write, a->key, both);
 	uint64_t crash = arrival ? blamed_crash(p, both, write ? write->call_seq : 1, s->list[b->node]->return_seq) : 0;
 	FAIL_OPS(p, OPS(s->list[a->node], s->list[b->node]),
 		.rule = "single ownership: each key is stored on exactly one node", .kind = FINDING_SAFETY,

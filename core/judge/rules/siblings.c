@@ -247,15 +247,14 @@ static bool may_be_replaced(struct play *p, const struct siblings *v, size_t ind
 	return false;
 }
 
-/* The last write of another node that the read shows: the two are in conflict. */
-static const struct op *rival(const struct siblings *v, size_t read, const struct op *old)
+/* Counts the writes of other nodes that the read shows. If there is exactly one, sets `only` to it. */
+static int count_rivals(const struct siblings *v, size_t read, const struct op *old, const struct op **only)
 {
-	const struct op *last = NULL;
-	for (int i = 0; i < v->shown_n[read]; i++) {
-		const struct op *write = written(v, v->shown[read][i]);
-		last = write->node != old->node ? write : last;
-	}
-	return last;
+	int n = 0;
+	for (int i = 0; i < v->shown_n[read]; i++)
+		if (written(v, v->shown[read][i])->node != old->node)
+			*only = n++ ? NULL : written(v, v->shown[read][i]);
+	return n;
 }
 
 /* In the end a replica has heard of all. Before that, of what it was given, and of what it has shown. */
@@ -317,7 +316,8 @@ static void need_kept(struct play *p, const struct siblings *v, size_t read)
 			continue;
 		need_arrived(p, v, read, old);
 		bool came = was_known(p, old->call_seq, op->return_seq, PAST_POSSIBLE);
-		const struct op *other = came ? rival(v, read, old) : NULL;
+		const struct op *other = NULL;
+		int rivals = came ? count_rivals(v, read, old, &other) : 0;
 		const char *way = other ? play_text(p, "%s, and %s", say_write(p, v, old), say_write(p, v, other)) :
 			say_write(p, v, old);
 		const struct event *got = next_carrying(p, EVENT_RECV, value_of(v, old), old->call_seq, op->call_seq, ANY_LANE,
@@ -327,9 +327,10 @@ static void need_kept(struct play *p, const struct siblings *v, size_t read)
 			.expected = play_text(p, "%lld is on %s%s, because no causally later write has replaced it",
 				(long long)value_of(v, old), play_node_name(p, op->node), op->final ? " in the final read" : ""),
 			.seen = play_text(p, "%s; then %s, without %lld", way, say_read(p, v, read), (long long)value_of(v, old)),
-			.hint = other ? play_text(p, "compare the version vectors of these two writes. Does your node detect concurrent "
-				"writes and keep both?%s", got || old->node == op->node ? "" : " Did both reach this replica?") :
-				hint_for_stopped(p, old, op),
+			.hint = !rivals ? hint_for_stopped(p, old, op) : play_text(p, "compare the version vectors of %s. Does your "
+				"node detect concurrent writes and keep both?%s",
+				other ? "these two writes" : "this write and the ones that the read returned",
+				got || old->node == op->node ? "" : " Did both reach this replica?"),
 			.kind = came ? FINDING_SAFETY : FINDING_LIVENESS,
 			.property = came ? "no lost updates" : "convergence", .subject = subject_of(p, v, old),
 			.claims = { CLAIM(old->return_seq, "acknowledged it"),

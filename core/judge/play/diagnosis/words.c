@@ -3,6 +3,7 @@
 #include "field.h"
 #include "kit.h"
 #include "late_replies.h"
+#include "scene.h"
 #include "suspects.h"
 
 enum { JUST_MS = 100 };
@@ -239,6 +240,12 @@ const char *say_crash(struct play *p, uint64_t from, uint64_t until, uint64_t *k
 	say_last_step(p, &b, trace_at(t, from)->src, from);
 	if (again)
 		buf_printf(&b, ". It restarted and was killed again at %s", say_time(p, trace_at(t, again)->t_ns));
+	lane_set others = 0;
+	for (uint64_t seq = from; seq <= until; seq++)
+		others |= trace_at(t, seq)->kind == EVENT_KILL ? lane_bit(trace_at(t, seq)->src) : 0;
+	others &= ~lane_bit(trace_at(t, from)->src);
+	if (others)
+		buf_printf(&b, ". %s crashed too", say_nodes(p, others));
 	const char *text = play_text(p, "%s", buf_cstr(&b));
 	buf_done(&b);
 	return text;
