@@ -61,6 +61,53 @@ class Adjustments(PromiseTest):
             self.assertIn("No score changed", self.adjust(file))
         self.assertEqual(self.score(), "12")
 
+    def test_withdrawn_does_not_cancel_a_row_in_place_of_a_former_one(self):
+        self.adjust("first.csv", "a,,-5,copied", "b,score,9,oral")
+        self.adjust("second.csv", "b,score,7,resit")
+        said = self.adjust("third.csv", "a,,withdrawn,appeal", "b,score,withdrawn,Oral")
+        self.assertRegex(said, r'Warning: .*"appeal".*"copied"\nWarning: .*skipped .*"Oral".*"resit"')
+        self.assertEqual(self.term("one"), {"a": "10", "b": "7"})
+        self.adjust("bonus.csv", "a,,1,effort")
+        self.adjust("fourth.csv", "a,,withdrawn,copied", "b,score,withdrawn,a mistake")
+        self.assertEqual(self.term("one"), {"a": "11", "b": "0"})
+
+    def test_a_reason_that_is_reworded_twice(self):
+        for reason, status in ("lib", 0), ("libr", 3), ("library", 3):
+            self.adjust("first.csv", f"a,,-2,{reason}", status=status)
+        self.assertIn('"library" in place of "lib"', self.adjust("1.csv", "a,,withdrawn,libr", status=3))
+        self.adjust("2.csv", "a,,withdrawn,lib")
+        self.adjust("first.csv", "a,,-2,library", "a,,-1,style")
+        self.adjust("appeal.csv", "a,,-0.5,style")
+        self.assertEqual(self.score(), "7.5")
+        self.assertIn('"library" in place of "lib"', self.dlab("--undo", "6", status=3))
+
+    def test_an_adjustment_gives_missing_work_no_score(self):
+        self.put({"roster.csv": "Username\na\nb\nc\nd\ne\nf\ng\n"})
+        self.dlab(*ONE, "--roster", "roster.csv")
+        rows = "a,,2,effort", "c,,-2,style", "d,,2,effort", "e,score,8,by email", "f,report,3,", "g,,0,never came"
+        self.assertIn("c has no work", self.adjust("first.csv", *rows, "a,report,0,", "b,report,0,"))
+        self.assertEqual([self.term("one")[name] for name in "cdefg"], ["missing", "missing", "8", "3", "0"])
+        self.assertEqual([row["student"] for row in self.rows("missing.csv")], ["c", "d"])
+        self.adjust("grades/missing.csv")
+        self.assertEqual([self.term("one")[name] for name in "acd"], ["12", "0", "2"])
+        self.adjust("second.csv", "a,report,withdrawn,", status=3)
+        self.dlab("--undo", "1")
+        self.assertEqual(self.score(), "missing")
+
+    def test_an_old_times_file_keeps_a_later_correction(self):
+        self.put({"roster.csv": "Username\na\nb\nc\n", "late/c": GOOD, "fix.csv": "student,days\na,0\nc,1\n",
+                  "late.csv": "student,days\na,2\nc,3\n"})
+        for file in "late.csv", "fix.csv":
+            self.dlab(*ONE, "--roster", "roster.csv", "--times", file)
+        self.put({"late.csv": "student,days\na,2\nc,3\nb,1\n"})
+        for download in [], ["late"], ["class"]:
+            self.assertEqual(self.dlab(*download, *ONE, "--times", "late.csv").count("skipped the time of"), 2)
+        self.dlab("--undo", "2")  # which replays all runs
+        self.assertEqual(self.term("one"), {"a": "10", "b": "0", "c": "9"})
+        self.put({"late.csv": "student,days\na,4\n"})
+        self.dlab(*ONE, "--times", "late.csv")
+        self.assertEqual(self.score(), "6")
+
     def test_a_deleted_row_still_counts(self):
         self.adjust("both.csv", "a,,-5,copied", "a,,-1,style")
         self.assertIn('"style" of a is no longer in both.csv', self.adjust("both.csv", "a,,-5,copied"))
@@ -132,6 +179,41 @@ class Conflicts(PromiseTest):
         self.dlab("--undo", "9", status=3)
         self.dlab(*ONE, "--confirm", "merge-conflict")
         self.assertEqual(self.score(), "12")
+
+    def test_copies_that_reword_the_same_row(self):
+        self.adjust("first.csv", "a,,-5,lib")
+        shutil.copytree(self.folder / "grades", self.folder / "copy")
+        self.adjust("theirs.csv", "a,,withdrawn,lib", "a,,-5,numpy", "b,,1,helpful question", out="copy")
+        self.adjust("ours.csv", "a,,withdrawn,lib", "a,,-4,library", "b,,1,good question")
+        self.assertEqual(codes(self.dlab("--merge", "copy", *ONE, status=3)), {"new-reason"})
+        self.assertEqual(self.term("one"), {"a": "held", "b": "held"})
+        self.adjust("answer.csv", "a,,withdrawn,numpy", "b,,1,good question", "b,,1,helpful question")
+        self.assertEqual(self.term("one"), {"a": "6", "b": "2"})
+
+
+class Exports(PromiseTest):
+    def test_missing_and_excused_work_has_empty_cells(self):
+        self.put({"roster.csv": "Username\na\nb\nc\nd\n", "second/c": GOOD, "third/d": GOOD,
+                  "left.csv": "student,assignment,item\na,two,left\n"})
+        self.dlab("second", *TWO, "--roster", "roster.csv", "--adjust", "left.csv")
+        self.dlab("third", "--labs", "three")
+        said = self.dlab("--labs", "one,two", "--roster", "roster.csv")
+        self.assertEqual({row["SIS Login ID"]: (row["one"], row["two"]) for row in self.rows("canvas.csv")[1:]},
+                         {"a": ("10", ""), "b": ("0", ""), "c": ("", "10")})
+        self.assertNotIn("6.67", self.output("index.html"))  # which stands in for a's excused work in a total
+        for command in re.findall(r"To give them 0: dlab grade (.*)", said):
+            self.dlab(*command.split())
+        self.assertEqual((self.term("one")["c"], self.term("two")["b"]), ("0", "0"))
+
+    def test_a_held_score_is_marked_or_absent(self):
+        self.adjust("first.csv", "a,,-2,lib")
+        self.assertIn("from 8 to 6 (held)", self.adjust("first.csv", "a,,-2,numpy", status=3))
+        self.assertRegex(self.dlab("--history", "a"), r"(?s)Provisional, held back \(new-reason\).*to 6 \(held\)")
+        self.assertEqual([row["to"] for row in self.rows("changes.csv")], ["10", "0", "8", "6 (held)"])
+        self.assertEqual([path.parent.name for path in self.folder.glob("grades/students/*/autolab.json")], ["b"])
+        self.dlab(*ONE, "--confirm", "new-reason")
+        self.assertNotIn("held", self.output("changes.csv") + self.dlab("--history", "a"))
+        self.assertEqual(json.loads(self.output("students/a/autolab.json")), {"scores": {"one": 6}})
 
 
 class HeldScores(HoldTest):

@@ -178,7 +178,9 @@ class MismatchedFiles(TermTest):
         self.dlab("first/a", *ONE, "--times", "1.csv", "--out", "old")
         self.dlab("--merge", "old", *ONE)
         self.assertEqual(self.scores(), {"a": 0, "b": 7})
-        self.assertIn("b: one from 7 to 10", self.dlab("--times", "1.csv"))
+        self.assertIn("No score changed", self.dlab("--times", "1.csv"))
+        self.put({"3.csv": "student,days\nb,0\n"})
+        self.assertIn("b: one from 7 to 10", self.dlab("--times", "3.csv"))
 
 
 class Terms(TermTest):

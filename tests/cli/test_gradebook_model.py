@@ -86,11 +86,9 @@ class Model:
             for assignment in DUE:
                 choices = [(*self.outcome(student, a, left), a.hours, a) for a in self.attempts(student, assignment)]
                 adjustment = facts.get(("points", student, assignment), 0)
-                unreadable = any(kind == "unreadable" and student in a.team and a.assignment == assignment
-                                 for kind, a, *_ in facts)
-                if choices or (adjustment and not unreadable):
+                if choices:
                     _, points, remaining, _, self.counted[student, assignment] = max(
-                        choices or [(0, 0, left, 0, None)], key=lambda c: c[:4] if self.best else (c[0], c[3]))
+                        choices, key=lambda c: c[:4] if self.best else (c[0], c[3]))
                     self.spends_slip_days[student, assignment], left = remaining < left, remaining
                     scores[student, assignment] = f"{round(max(0, points + adjustment), 2):g}"
         return scores
@@ -320,8 +318,8 @@ class RandomTerms(TermTest):
         begun = {name for (_, name), cell in before.items() if cell != "not graded"}
         first = {change for change in changes if change[1] not in begun and change[2] == "no score" and
                  not {("points", *change[:2]), ("waived", *change[:2])} & facts.keys()}
-        self.assertEqual(set(re.findall(r"\((\w+)[.\w]*@example.org\): (\w+) from (.+?) to (.+?): \w", said)),
-                         changes - first, said)
+        listed = re.findall(r"\((\w+)[.\w]*@example.org\): (\w+) from (.+?) to (.+?)(?: \(held\))?: \w", said)
+        self.assertEqual(set(listed), changes - first, said)
         ungraded = sum(change[3] == "not graded" for change in first)
         self.assertEqual(re.findall(r"(\d+) new scores?(?:, and (\d+) not graded)?", said),
                          [(str(len(first) - ungraded), str(ungraded or ""))] if first else [])

@@ -174,7 +174,7 @@ static int run(int argc, char **argv)
 	if (rc == 0)
 		rc = run_with_options(&s);
 	json_t *owned[] = { s.rubric, s.interim_rubric, s.identities, s.labs, s.kept, s.in.roster, s.in.rubric, s.in.times,
-		s.in.adjustments, s.folders, s.amended, s.unused_zeros };
+		s.in.times_file, s.in.adjustments, s.folders, s.amended, s.unused_zeros };
 	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
 		json_decref(owned[i]);
 	buf_done(&s.o.lab_names);

@@ -233,8 +233,10 @@ static int begin_run(struct grade_session *s, json_t *labs, json_t *inputs, stru
 	s->read_files = s->words.n || o->roster || in->times || in->adjustments || in->forget || !in->rubric_is_default;
 	if (!s->read_files && !o->confirm_n)
 		buf_str(&command, o->yes ? " --yes" : " " GRADE_NO_FILES);
+	bool has_file = in->times && !canvas_times_is_url(o->times);
+	s->in.times_file = has_file ? given_times_recall(&s->ledger, o->times, &s->class.arena, e) : NULL;
 	ledger_replay_record(inputs, in, labs);
-	int rc = grade_run_begin(&s->ledger, buf_cstr(&command) + 1, inputs, e);
+	int rc = has_file && !in->times_file ? -1 : grade_run_begin(&s->ledger, buf_cstr(&command) + 1, inputs, e);
 	buf_done(&command);
 	json_decref(inputs);
 	return rc == 0 && s->read_files ? grade_run_give_number(&s->ledger, e) : rc;

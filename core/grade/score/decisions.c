@@ -27,6 +27,11 @@ static json_t *decision_for(struct semester *t, const struct student_lab *s, con
 	return json_get(s->decisions, subject_of(t, ADDITIVE, reason));
 }
 
+static bool same_reason(const char *reason, const char *other)
+{
+	return strcmp(reason, other) == 0 || same_title(reason, other);
+}
+
 static json_t *find_reason(const json_t *rows, const char *reason)
 {
 	json_t *row;
@@ -135,16 +140,68 @@ void decisions_share(struct semester *t, const struct student_lab *from, struct 
 	}
 }
 
+bool decisions_give_points(const struct student_lab *s)
+{
+	const char *subject;
+	json_t *decision;
+	json_object_foreach(s->decisions, subject, decision)
+		if (json_get(json_array_get(json_get(decision, "rows"), 0), "points") && !json_get(decision, "needs_work"))
+			return true;
+	return false;
+}
+
+/* --- rewording --- */
+
+static bool shares_word(const char *text, const char *other)
+{
+	char *words = xstrdup(text), *rest = words;
+	bool found = false;
+	for (const char *word; !found && (word = strsep(&rest, " ,.:;()"));)
+		found = strlen(word) >= TELLING_WORD_BYTES && strcasestr(other, word);
+	free(words);
+	return found;
+}
+
+static bool looks_same(const json_t *row, const json_t *other)
+{
+	return !is_missing_zero(row) && json_equal(json_get(row, "points"), json_get(other, "points")) &&
+		shares_word(json_text(other, "reason"), json_text(row, "reason"));
+}
+
+static bool rewords(const json_t *decision, const char *reason)
+{
+	return find_reason(json_get(decision, "rewords"), reason);
+}
+
+static bool was_beside(struct semester *t, const json_t *decision, const json_t *other)
+{
+	return json_get(json_get(decision, "beside"), ledger_hash(&t->arena, json_text(other, "subject")));
+}
+
+/* Two decisions that count. Their files may have been passed in any order, or to different copies of the gradebook. */
+static bool could_be_same(struct semester *t, const json_t *old, const json_t *new)
+{
+	const json_t *original;
+	bool is_related = rewords(new, json_text(old, "subject")) || (json_get(old, "file") && json_get(new, "file") &&
+		looks_same(json_array_get(json_get(new, "rows"), 0), json_array_get(json_get(old, "rows"), 0)));
+	for (size_t i = 0; (original = json_array_get(json_get(old, "rewords"), i)); i++)
+		is_related |= rewords(new, json_text(original, "reason"));
+	return is_related && !was_beside(t, old, new) && !was_beside(t, new, old);
+}
+
 void decisions_each_rewording(struct semester *t, const struct student_lab *s,
 	void (*found)(void *ctx, const char *old, const char *new), void *ctx)
 {
-	const json_t *rows = json_get(s->adjustments, ADDITIVE), *row, *old;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
-		const json_t *rewords = json_get(decision_for(t, s, json_text(row, "reason")), "rewords");
-		for (size_t k = 0; (old = json_array_get(rewords, k)); k++)
-			if (find_reason(rows, json_text(old, "reason")))
-				found(ctx, json_text(old, "reason"), json_text(row, "reason"));
-	}
+	const json_t *rows = json_get(s->adjustments, ADDITIVE);
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		for (size_t k = 0; k < i; k++) {
+			const char *first = json_text(json_array_get(rows, k), "reason");
+			const char *second = json_text(json_array_get(rows, i), "reason");
+			bool is_reversed = rewords(decision_for(t, s, first), second);
+			const char *old = is_reversed ? second : first, *new = is_reversed ? first : second;
+			if (could_be_same(t, decision_for(t, s, old), decision_for(t, s, new)))
+				found(ctx, old, new);
+		}
 }
 
 /* --- storing --- */
@@ -153,6 +210,7 @@ struct file {
 	struct semester *term;
 	const char *path, *id;
 	json_t *stored;    /* the facts before this run */
+	const json_t *runs;
 	json_t *given;     /* maps group_id to what the file said when it was last passed */
 	json_t *originals; /* the ids of the files that it repeats a row of, as keys */
 };
@@ -224,38 +282,75 @@ static bool is_unlisted(const struct group *g, const json_t *row)
 	return !find_reason(json_get(g->about, "rows"), json_text(row, "reason")) && !is_missing_zero(row);
 }
 
-static bool shares_word(const char *text, const char *other)
-{
-	char *words = xstrdup(text), *rest = words;
-	bool found = false;
-	for (const char *word; !found && (word = strsep(&rest, " ,.:;()"));)
-		found = strlen(word) >= TELLING_WORD_BYTES && strcasestr(other, word);
-	free(words);
-	return found;
-}
-
 /* The old row came from this file, from one that this is an edited copy of, or from an unknown one. Or it looks the
- * same. */
-static bool could_reword(const struct group *g, const json_t *row, const json_t *old)
+ * same, or this file withdraws it. */
+static bool could_reword(const struct group *g, const json_t *row, const json_t *decision)
 {
-	const char *reason = json_text(old, "reason"), *file = json_text(current_decision(g, reason), "file");
-	bool looks_same = json_equal(json_get(row, "points"), json_get(old, "points")) &&
-		shares_word(reason, json_text(row, "reason"));
-	return *former_row(g, old) || !*file || json_get(g->file->originals, file) || looks_same;
+	const json_t *old = semester_own(g->file->term, json_pack("{s:O}", "reason", json_get(decision, "subject")));
+	const json_t *listed = find_reason(json_get(g->about, "rows"), json_text(old, "reason"));
+	const json_t *counting = find_reason(counting_rows(g), json_text(old, "reason"));
+	const char *file = json_text(decision, "file");
+	if (is_missing_zero(row) || is_missing_zero(counting))
+		return false;
+	if (listed)
+		return json_get(listed, "withdrawn");
+	return *former_row(g, old) ||
+		(counting && (!*file || json_get(g->file->originals, file) || looks_same(row, counting)));
 }
 
-/* Owned. */
-static json_t *find_reworded(const struct group *g, const json_t *row)
+/* Both lists outlast withdrawals, which can be undone, and which another copy of the gradebook may share. */
+static void add_relations(const struct group *g, const json_t *row, const json_t *current, json_t *fact)
 {
-	const json_t *current = current_decision(g, json_text(row, "reason")), *old;
+	struct semester *t = g->file->term;
+	json_t *originals = json_array(), *beside = json_object(), *other;
+	const char *key;
 	bool is_new = !json_array_size(json_get(current, "rows"));
-	json_t *found = json_array();
-	for (size_t i = 0; !is_missing_zero(row) && (old = json_array_get(counting_rows(g), i)); i++) {
-		bool was_found = find_reason(json_get(current, "rewords"), json_text(old, "reason"));
-		if (is_unlisted(g, old) && (is_new ? could_reword(g, row, old) : was_found))
-			json_array_append_new(found, json_pack("{s:O}", "reason", json_get(old, "reason")));
-	}
-	return found;
+	json_array_extend(originals, json_get(current, "rewords"));
+	json_object_update(beside, json_get(current, "beside"));
+	json_object_foreach(is_new && !json_get(row, "withdrawn") ? g->in->decisions : NULL, key, other)
+		if (json_get(other, "subject") && other != current && could_reword(g, row, other)) {
+			json_array_append_new(originals, json_pack("{s:O}", "reason", json_get(other, "subject")));
+			json_array_extend(originals, json_get(other, "rewords"));
+		}
+	for (size_t i = 0; !json_get(row, "withdrawn") && (other = json_array_get(json_get(g->about, "rows"), i)); i++)
+		if (other != row && !json_get(other, "withdrawn"))
+			json_object_set_new(beside, ledger_hash(&t->arena, json_text(other, "reason")), json_true());
+	json_object_set_new(fact, "rewords", json_array());
+	for (size_t i = 0; (other = json_array_get(originals, i)); i++)
+		if (!rewords(fact, json_text(other, "reason")))
+			json_array_append(json_get(fact, "rewords"), other);
+	json_object_set_new(fact, "beside", beside);
+	json_decref(originals);
+}
+
+/* Whether any run has stored a row of this group with the reason. */
+static bool had_reason(const struct group *g, const char *reason)
+{
+	struct semester *t = g->file->term;
+	const json_t *run, *fact, *row;
+	for (size_t i = 0; (run = json_array_get(g->file->runs, i)); i++)
+		for (size_t k = 0; (fact = json_array_get(json_get(json_get(run, "inputs"), "facts"), k)); k++)
+			for (size_t n = 0; (row = json_array_get(json_get(json_get(fact, "value"), "rows"), n)); n++)
+				if (same_reason(json_text(row, "reason"), reason) &&
+				    strcmp(group_id(t, json_get(fact, "value")), group_id(t, g->about)) == 0)
+					return true;
+	return false;
+}
+
+/* A withdrawal's reason may explain it, instead of naming the row that counts. But it must not name a former row. */
+static bool may_withdraw(const struct group *g, const char *reason, const json_t *row)
+{
+	json_t *warnings = g->file->term->warnings;
+	if (!row || same_reason(json_text(row, "reason"), reason))
+		return true;
+	bool is_former = had_reason(g, reason);
+	if (is_former)
+		warning_add(warnings, "%s: skipped the withdrawal of the %s \"%s\" of %s, which no longer counts. To withdraw "
+			"\"%s\", give that reason", g->lab, g->item, reason, g->label, json_text(row, "reason"));
+	else if (*reason && *json_text(row, "reason"))
+		warning_add(warnings, "%s: %s has no %s \"%s\", so that row withdraws their only one, \"%s\"", g->lab, g->label,
+			g->item, reason, json_text(row, "reason"));
+	return !is_former;
 }
 
 /* For a withdrawal whose reason is not that of a row. Leaves `subject` NULL if there is nothing to withdraw. */
@@ -295,16 +390,22 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 	const json_t *current = current_decision(g, subject);
 	json_t *rows = semester_own(t, json_pack("[O*]", is_withdrawal ? NULL : row));
 	if (is_repeat && !json_equal(rows, json_get(current, "rows"))) {
-		warning_add(t->warnings, "%s: skipped the %s of %s (%s) in %s, because another file has changed it since. To "
-			"restore it, pass that row in a new file", g->lab, g->item, g->label, subject, g->file->path);
+		decisions_warn_of_skipped(t, g->lab, arena_printf(&t->arena, "%s of %s (%s) in %s", g->item, g->label, subject,
+			g->file->path));
 		return 0;
 	}
+	const json_t *counting = json_array_get(json_get(current, "rows"), 0);
+	if (is_withdrawal && !may_withdraw(g, json_text(row, "reason"), counting))
+		return 0;
 	json_t *fact = new_fact(g, is_repeat ? json_get_string(current, "file", g->file->id) : g->file->id);
 	json_object_set(fact, "reason", json_get(row, "reason"));
 	json_object_set(fact, "rows", rows);
 	if (item_is_additive(g->item)) {
 		json_object_set_new(fact, "subject", json_string_nocheck(subject));
-		json_object_set_new(fact, "rewords", is_withdrawal ? NULL : find_reworded(g, row));
+		add_relations(g, row, current, fact);
+		bool scored_alone = json_number_value(json_get(counting, "points")) != 0 && !json_get(current, "needs_work");
+		if (json_number_value(json_get(row, "points")) != 0 && !scored_alone)
+			json_object_set_new(fact, "needs_work", json_true());
 		key = arena_printf(&t->arena, "%s for %s", key, ledger_hash(&t->arena, subject));
 	}
 	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
@@ -384,23 +485,35 @@ static void find_history(const struct file *f, json_t *groups)
 	}
 }
 
-/* A file's id is a hash of its path, which could name a student. */
+/* A hash, because the path could name a student. */
+const char *decisions_file_id(struct arena *a, const char *path)
+{
+	char *absolute = realpath(path, NULL);
+	const char *id = ledger_hash(a, absolute ? absolute : path);
+	free(absolute);
+	return id;
+}
+
+void decisions_warn_of_skipped(struct semester *t, const char *lab, const char *row)
+{
+	warning_add(t->warnings, "%s: skipped the %s, because another file has changed it since. To restore it, pass that "
+		"row in a new file", lab, row);
+}
+
 int decisions_store(struct semester *t, json_t *groups, const char *path, struct err *e)
 {
 	if (!json_object_size(groups))
 		return 0;
-	char *absolute = realpath(path, NULL);
-	const struct file f = { .term = t, .path = path, .id = ledger_hash(&t->arena, absolute ? absolute : path),
+	const struct file f = { .term = t, .path = path, .id = decisions_file_id(&t->arena, path),
 		.stored = semester_own(t, ledger_facts(&t->ledger, FACT_DECISION, e)),
+		.runs = semester_own(t, grade_runs(&t->ledger, e)),
 		.given = semester_own(t, json_object()), .originals = semester_own(t, json_object()) };
 	const char *key;
 	json_t *about;
-	free(absolute);
-	const json_t *runs = f.stored ? semester_own(t, grade_runs(&t->ledger, e)) : NULL;
-	if (!runs)
+	if (!f.stored || !f.runs)
 		return -1;
-	for (size_t i = 0; i < json_array_size(runs); i++)
-		find_old_history(&f, json_array_get(runs, i));
+	for (size_t i = 0; i < json_array_size(f.runs); i++)
+		find_old_history(&f, json_array_get(f.runs, i));
 	find_history(&f, groups);
 	json_object_foreach(groups, key, about) {
 		const struct group g = group_of(&f, key, about);

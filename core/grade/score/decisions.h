@@ -5,7 +5,9 @@
  * runs and merges, and only a later row about the same subject replaces a decision.
  *
  *     a decision     {lab, item, person, reason, rows, file}; `rows` is empty if it was withdrawn. An addition or
- *                    deduction also has `subject`, its reason, and in `rewords` the rows that it may replace
+ *                    deduction also has `subject`, its reason; `rewords`, the rows that it may replace; `beside`, the
+ *                    hashes of the reasons that a file listed with it; and `needs_work`, unless it is 0 or corrects a
+ *                    decision of formats up to 6
  *     a file's rows  {lab, item, person, file, given}: what the file said about the item when it was last passed
  *
  * Formats up to 6 have one fact without a `file` for all of a student's additions and deductions. It replaces the
@@ -22,6 +24,12 @@ bool item_is_additive(const char *item);
 /* Stores a file's rows. `groups` maps the key of a lab, item and student to {lab, item, person, rows}, and has no
  * person for everyone. Each row is as in adjustments.h, or {reason, withdrawn}. */
 int decisions_store(struct semester *, json_t *groups, const char *path, struct err *);
+/* A row that its file had last time does not take back what another file has said since. This also applies to times
+ * (given_times.h). Files are told apart by their ids, and `row` describes the row that is skipped. */
+const char *decisions_file_id(struct arena *, const char *path);
+void decisions_warn_of_skipped(struct semester *, const char *lab, const char *row);
+/* Whether the student gets a score even without work. An addition or deduction only changes a score. */
+bool decisions_give_points(const struct student_lab *);
 /* Applies a decision to a student. Later calls override earlier ones. */
 void decision_apply(struct semester *, struct student_lab *, json_t *fact);
 /* Applies the additions and deductions of `from` whose subjects the teammate has no decision about. */

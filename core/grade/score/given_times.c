@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "decisions.h"
 #include "identity.h"
 #include "lateness.h"
 #include "semester_attempts.h"
@@ -134,9 +135,32 @@ static int take_team_row(struct semester *t, struct attempt *first, const json_t
 	return rc;
 }
 
-/* Rows that match no attempt go into `waiting`, by student. The lab is labs_n if nothing of it was graded yet. */
-static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool are_new, json_t *waiting, struct err *e)
+/* What the times file says about one lab, and what it said when it was last passed. The keys are from time_hash. */
+struct file {
+	const char *lab;
+	json_t *now, *before;
+};
+
+static const char *time_hash(struct semester *t, const char *name, const json_t *record)
 {
+	return ledger_hash(&t->arena, arena_printf(&t->arena, "%s %s", name, ledger_json_text(&t->arena, record)));
+}
+
+/* Notes the row, and returns whether it would take back a correction. `current` is the time that counts, or NULL. */
+static bool is_superseded(struct semester *t, const struct file *f, const json_t *row, const json_t *current)
+{
+	const char *name = json_text(row, "student"), *hash = time_hash(t, name, semester_own(t, record_of(row)));
+	json_object_set_new(f->now, hash, json_true());
+	return json_get(f->before, hash) && strcmp(json_text(current, "source"), TIME_INSTRUCTOR) == 0 &&
+		!json_get(f->now, time_hash(t, name, current));
+}
+
+/* Rows that match no attempt go into `waiting`, by student. The lab is labs_n if nothing of it was graded yet. The file
+ * is NULL for rows of earlier runs. */
+static int take_rows(struct semester *t, size_t lab, const json_t *rows, const struct file *f, json_t *waiting,
+	struct err *e)
+{
+	bool are_new = f;
 	json_t *names = semester_own(t, json_object()), *taken = are_new ? semester_own(t, json_object()) : NULL, *row;
 	for (size_t i = 0; lab < t->labs_n && (row = json_array_get(rows, i)); i++)
 		json_object_set(names, json_get_string(row, "student", ""), row);
@@ -149,7 +173,10 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool ar
 		if (are_new && lab < t->labs_n)
 			lateness_check_name(t, lab, found, name,
 				arena_printf(&t->arena, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
-		if (a && is_outdated(t, s, a, row, are_new))
+		const json_t *kept = json_get(waiting, name) ? semester_own(t, record_of(json_get(waiting, name))) : NULL;
+		if (f && is_superseded(t, f, row, a ? a->given : kept))
+			decisions_warn_of_skipped(t, f->lab, arena_printf(&t->arena, "time of %s in --times", name));
+		else if (a && is_outdated(t, s, a, row, are_new))
 			warning_add(t->warnings, "%s: --times repeats the time of an earlier attempt of %s, so the latest attempt "
 				"keeps its own", t->lab[lab].name, semester_student_label(t, s));
 		else if (a)
@@ -170,29 +197,44 @@ static json_t *rows_for(struct semester *t, const json_t *times, const char *ass
 }
 
 /* Each step overrides the one before it. */
-static int store_for(struct semester *t, const char *name, const json_t *times, json_t *before, struct err *e)
+static int store_for(struct semester *t, const char *name, const json_t *times, const json_t *file, json_t *before,
+	struct err *e)
 {
+	const char *key = arena_printf(&t->arena, "%s in %s", name, json_text(file, "id"));
+	const struct file f = { .lab = name, .now = semester_own(t, json_object()), .before = json_get(file, key) };
 	size_t lab = semester_lab_named(t, name);
 	bool named = lab < t->labs_n && t->lab[lab].named;
 	json_t *waiting = semester_own(t, json_object()), *earlier = semester_own(t, json_array()), *row;
 	const char *student;
 	json_object_foreach(before, student, row)
 		json_array_append(earlier, row);
-	if ((named && take_rubric_days(t, lab, e) != 0) || take_rows(t, lab, earlier, false, waiting, e) != 0 ||
-	    (named && take_rows(t, lab, rows_for(t, times, ""), true, waiting, e) != 0) ||
-	    take_rows(t, lab, rows_for(t, times, name), true, waiting, e) != 0)
+	if ((named && take_rubric_days(t, lab, e) != 0) || take_rows(t, lab, earlier, NULL, waiting, e) != 0 ||
+	    (named && take_rows(t, lab, rows_for(t, times, ""), &f, waiting, e) != 0) ||
+	    take_rows(t, lab, rows_for(t, times, name), &f, waiting, e) != 0 ||
+	    (file && json_object_size(f.now) && ledger_put_fact(&t->ledger, "times", key, json_incref(f.now), e) != 0))
 		return -1;
 	return before || json_object_size(waiting) ? ledger_put_fact(&t->ledger,
 		"times", name, json_incref(waiting), e) : 0;
 }
 
-int given_times_store(struct semester *t, const json_t *times, struct err *e)
+json_t *given_times_recall(const struct ledger *l, const char *path, struct arena *a, struct err *e)
+{
+	const char *id = decisions_file_id(a, path), *key;
+	json_t *stored = ledger_facts(l, "times", e), *file = stored ? json_pack("{s:s}", "id", id) : NULL, *rows;
+	json_object_foreach(stored, key, rows)
+		if (strstr(key, id))
+			json_object_set(file, key, rows);
+	json_decref(stored);
+	return file;
+}
+
+int given_times_store(struct semester *t, const json_t *times, const json_t *file, struct err *e)
 {
 	const json_t *waiting = semester_own(t, ledger_facts(&t->ledger, "times", e));
 	int rc = waiting ? 0 : -1;
 	for (size_t i = 0; t->course && i < t->course->n && rc == 0; i++) {
 		const char *name = t->course->assignments[i].name;
-		rc = store_for(t, name, times, json_get(waiting, name), e);
+		rc = store_for(t, name, times, file, json_get(waiting, name), e);
 	}
 	return rc;
 }

@@ -4,6 +4,7 @@
 
 #include "absences.h"
 #include "adjustments.h"
+#include "decisions.h"
 #include "identity.h"
 #include "lateness.h"
 #include "regrades.h"
@@ -168,16 +169,6 @@ static void choose_attempt(struct semester *t, struct student_lab *s)
 	}
 }
 
-static bool has_points(const struct student_lab *s)
-{
-	const char *item;
-	json_t *rows;
-	json_object_foreach(s->adjustments, item, rows)
-		if (json_get(json_array_get(rows, 0), "points"))
-			return true;
-	return false;
-}
-
 static void score_lab(struct semester *t, struct student *student, size_t lab)
 {
 	struct student_lab *s = &student->lab[lab];
@@ -194,7 +185,7 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena, "its results for %s %s",
 			t->lab[lab].name, s->counted && s->counted->unreliable ? "include a test without a reliable verdict" :
 			"belong to other tests than the course now has");
-	s->scored = !s->problem && (valid || has_points(s));
+	s->scored = !s->problem && (valid || decisions_give_points(s));
 	double tested = valid ? student_earned(s, s->counted) * late_share(s->late) : 0;
 	if (s->scored)
 		s->points = adjustments_apply(t, lab, s, &tested, &unused);
@@ -297,6 +288,9 @@ static void warn_of_student(struct semester *t, const struct student *student, s
 	const struct student_lab *s = &student->lab[lab];
 	for (size_t i = 0; i < s->attempts_n; i++)
 		warn_of_attempt(t, student, s->attempt[i]);
+	if (t->lab[lab].named && !s->scored && !s->attempts_n && !s->excuse && adjustment_of(s, "adjustment"))
+		warning_add(t->warnings, "%s: %s has no work, so their adjustment has no effect yet. To set a score, use the "
+			"item `score`", t->lab[lab].name, semester_student_label(t, student));
 	if (s->counted && t->lab[lab].named && json_get(s->roster_row, "draft"))
 		warning_add(t->warnings, "%s: the work of %s is a draft in Moodle, and was never submitted. It was graded all "
 			"the same", t->lab[lab].name, semester_student_label(t, student));

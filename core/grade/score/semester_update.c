@@ -107,7 +107,8 @@ int semester_update(struct semester *t, const struct semester_inputs *in, struct
 	    semester_rosters_load(t, in, e) != 0 || semester_rosters_apply(t, e) != 0)
 		return -1;
 	semester_attempts_find(t);
-	if (adjustments_load(t, e) != 0 || lateness_resolve(t, e) != 0 || given_times_store(t, in->times, e) != 0)
+	if (adjustments_load(t, e) != 0 || lateness_resolve(t, e) != 0 ||
+	    given_times_store(t, in->times, in->times_file, e) != 0)
 		return -1;
 	if (adjustments_store(t, in->adjustments, in->adjustments_path, e) == 0)
 		return 0;

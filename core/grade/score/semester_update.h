@@ -11,6 +11,7 @@
 struct semester_inputs {
 	json_t *roster, *rubric, *times, *adjustments;
 	const char *rubric_path, *adjustments_path;
+	json_t *times_file; /* from given_times_recall */
 	bool rubric_is_default, roster_is_default; /* the default roster is Canvas's class list */
 	enum team_changes team_changes;
 	const char *forget; /* words of SEMESTER_FORGETTABLE: what to remove from the named labs first */

@@ -27,6 +27,7 @@ void ledger_replay_record(json_t *inputs, const struct semester_inputs *in, json
 	json_object_set(inputs, "labs", labs);
 	json_object_set(inputs, "roster", in->roster);
 	json_object_set(inputs, "times", in->times);
+	json_object_set(inputs, "times_file", in->times_file);
 	json_object_set(inputs, "rubric", in->rubric);
 	json_object_set_new(inputs, "rubric_is_default", json_boolean(in->rubric_is_default));
 	json_object_set_new(inputs, "roster_is_default", json_boolean(in->roster_is_default));
@@ -50,6 +51,7 @@ static int repeat_update(struct semester *t, const json_t *inputs, struct err *e
 	json_t *copy = json_deep_copy(inputs), *download = download_of(&t->ledger, e);
 	const struct semester_inputs in = { .roster = json_get(copy, "roster"), .rubric = json_get(copy, "rubric"),
 		.times = json_get(copy, "times"), .rubric_path = json_get_string(copy, "rubric_path", NULL),
+		.times_file = json_get(copy, "times_file"),
 		.rubric_is_default = json_is_true(json_get(copy, "rubric_is_default")),
 		.roster_is_default = json_is_true(json_get(copy, "roster_is_default")),
 		.team_changes = (enum team_changes)json_get_int(copy, "team_changes", TEAMS_UNCHECKED),
