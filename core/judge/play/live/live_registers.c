@@ -178,6 +178,49 @@ static struct lin_history find_stale_read(struct arena *a, const struct lin_mode
 	return proof;
 }
 
+/* A write and the reads of its value: the one that ended first, and the one that began last. */
+struct zone {
+	const struct lin_op *write, *first, *last;
+};
+
+/* False unless only this write can have given the register its value. */
+static bool find_zone(struct zone *z, struct lin_history h, const struct lin_op *write)
+{
+	*z = (struct zone){ write, write, write };
+	FOR_HISTORY(op, h) {
+		if (op != write && may_write(op) && op->value == write->value)
+			return false;
+		if (op->f == LIN_READ && observes(op) && op->result == write->value) {
+			z->first = op->ret < z->first->ret ? op : z->first;
+			z->last = op->call > z->last->call ? op : z->last;
+		}
+	}
+	return true;
+}
+
+static bool is_in_zone(const struct zone *z, const struct lin_op *op)
+{
+	return op == z->write || op == z->first || op == z->last;
+}
+
+/* Needs no search either. Returns two zones that must each come before the other (Gibbons and Korach, 1997). */
+static struct lin_history find_crossed_zones(struct arena *a, struct lin_history h, int64_t initial)
+{
+	struct zone *zones = arena_alloc(a, (h.n + 1) * sizeof *zones), *z = zones;
+	struct lin_history proof = { arena_alloc(a, (h.n + 1) * sizeof *h.op), 0 };
+	FOR_HISTORY(write, h) {
+		if (write->f != LIN_WRITE || !may_write(write) || write->value == initial || !find_zone(z, h, write))
+			continue;
+		for (const struct zone *other = zones; other < z && !proof.n; other++)
+			if (z->first->ret < other->last->call && other->first->ret < z->last->call)
+				FOR_HISTORY(op, h)
+					if (is_in_zone(z, op) || is_in_zone(other, op))
+						proof.op[proof.n++] = *op;
+		z++;
+	}
+	return proof;
+}
+
 static struct lin_report search(struct play *p, const struct lin_model *model, struct lin_history h)
 {
 	const struct lin_options options = { .core_max = 1, .work = SEARCH_WORK + SEARCH_WORK_PER_OP * h.n };
@@ -234,7 +277,8 @@ static struct lin_history judge_key(struct play *p, const struct lin_model *mode
 		return (struct lin_history){ h.op, verdict == LIN_FAIL ? h.n : 0 };
 	monitor_note_gap(p, "too many requests overlapped to try all their orders, so those were only checked for stale "
 		"reads");
-	return find_stale_read(play_arena(p), model, h);
+	struct lin_history stale = find_stale_read(play_arena(p), model, h);
+	return stale.n ? stale : find_crossed_zones(play_arena(p), h, model->start.w[0]);
 }
 
 static int by_key_and_index(const void *a, const void *b)
