@@ -1130,6 +1130,11 @@ static const struct target_script target_scripts[] = {
 	{ "a replaced leader gets a read", "read B; isolate A; write BC; read A; kill A" },
 	{ "a write is read before it can commit", "isolate A; post A; read A; kill A" },
 	{ "the leader is paused until it is replaced", "pause A; write BC; read A; resume A; for 200" },
+	{ "a leader misses the replies, and returns after its entries have committed",
+		"latency B,C > A 60ms; for 55; post A; for 55; isolate A; read BC; heal; for 200" },
+	{ "a leader cannot send, returns two terms later with conflicting entries, and leads again",
+		"cut A > B,C; for 50; isolate A; write BC; for 900; kill B,C; start B,C; heal; for 500; "
+		"isolate B; read AC; for 100; kill C" },
 	{ 0 },
 };
 
@@ -1137,7 +1142,9 @@ const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(.bench.test = "once",
 		.bench.target = { .requests_per_second = 1300, .test = "once", .nodes = 3, .clients = 64, .reads_percent = 0,
-			.faults = { "write", "read", .copies = 2, .scripts = target_scripts } },
+			.faults = { "write", "read", .copies = 2, .has_sessions = true,
+				.network = "loss * > * 10%; duplicate * > * 10%; reorder * > * 10%; latency * > * 5ms 5ms",
+				.scripts = target_scripts } },
 		LIVE_WORKLOADS(
 		{ "map read", KV_BENCH_WORKLOAD(kv_retry_refused) },
 		{ "map read", KV_WORKLOAD(kv_retry_refused) },

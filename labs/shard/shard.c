@@ -291,7 +291,11 @@ static void next_access(struct play *p, struct op *op, struct rng *rng, struct b
 	buf_str(body, (access->is_read ? shard_ask_get : shard_ask_put)(p, t->key[access->key]));
 }
 
-/* A is the owner of the hot key. */
+#define LATE_FOR_LEAVE(node, router) { "forwarded requests reach " node " after it has left", \
+	"hot; pause " router "; for 20; post " router "; for 80; late " router " > " node " 300ms; resume " router "; " \
+	"for 50; send n1 leave node=" node "; load off; for 300" }
+
+/* A is the owner of the hot key. All clients end up waiting for a paused node, so its next batches are full. */
 static const struct target_script target_scripts[] = {
 	{ "all nodes crash", "kill *; start *" },
 	{ "all nodes crash after the last batch", "load off; for 100; kill *; start *" },
@@ -299,8 +303,11 @@ static const struct target_script target_scripts[] = {
 	{ "the hot key's owner crashes after a put", "write A; kill A; start A; hot; write A; kill A; start A" },
 	{ "the hot key's owner crashes after a get", "hot; post A; read A; kill A; start A" },
 	{ "each node is asked for a new value", "hot; write A; read B; write A; read C; write B; read D; write C; read A" },
-	{ "the reply to a forwarded put is lost", "hot; cut A > B; write B; read A; write A; heal; load off; for 1000" },
+	{ "the reply to a forwarded put is lost",
+		"hot; pause B; for 20; post B; for 80; cut A > B; resume B; for 80; read A; write A; heal; load off; "
+		"for 1000" },
 	{ "a node leaves and joins again", "send n1 leave node=n4; for 200; send n1 join node=n4; for 200" },
+	LATE_FOR_LEAVE("n2", "n4"), LATE_FOR_LEAVE("n3", "n2"), LATE_FOR_LEAVE("n4", "n3"),
 	{ 0 },
 };
 
@@ -310,7 +317,8 @@ const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(.bench = { "hash-four", .nodes = "1,4,16", .clients = "64",
 		.target = { .requests_per_second = 2500, .test = "ring-even", .nodes = 4, .clients = 64, .reads_percent = 20,
-			.hot_percent = 50, .faults = { "put", "get", .copies = 1, .scripts = target_scripts } } },
+			.hot_percent = 50, .faults = { "put", "get", .copies = 1,
+				.network = "loss * > * 5%; reorder * > * 10%; latency * > * 5ms 5ms", .scripts = target_scripts } } },
 		LIVE_WORKLOADS(
 		{ .is_for_bench = true, .begin = begin_load, .next = next_access, .keys = 1000, .reads_percent = 50,
 			.day.node = ANY_NODE },

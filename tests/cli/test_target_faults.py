@@ -88,6 +88,19 @@ SHORTCUTS = {
             msg["body"].pop("session", None)
         super().append_batch()
 ''',
+        "a deposed leader refuses a large batch": '''
+    def give_up_waiting(self):
+        if len(self.waiting) > 31:
+            for index in list(self.waiting):
+                self.refuse(self.waiting.pop(index))
+        super().give_up_waiting()
+''',
+        "a large batch may follow any last entry": '''
+    def on_append_entries(self, src, body):
+        if len(body["entries"]) > 15 and body["prev_log_index"] == self.last_index():
+            body["prev_log_term"] = self.term_at(self.last_index())
+        super().on_append_entries(src, body)
+''',
     },
     "shard": {
         "a large batch is saved later": '''
@@ -124,6 +137,27 @@ SHORTCUTS = {
         super().__init__(node)
         reply = node.reply
         node.reply = lambda msg, body: msg.get("is_answered") or reply(msg, body)
+''',
+        "a router resends a large batch": '''
+    def __init__(self, node):
+        super().__init__(node)
+        rpc = node.rpc
+
+        def resend(owner, body, answered, *rest):
+            if len(body.get("ops", [])) < 6:
+                return rpc(owner, body, answered, *rest)
+            rpc(owner, body, lambda reply: answered(reply) if "results" in reply["body"] else
+                resend(owner, body, answered), 100)
+        node.rpc = resend
+''',
+        "a large batch is trusted to be at its owner": '''
+    def flush(self):
+        self.trusted = {op["key"] for msg in self.batches if len(msg["body"]["ops"]) > 5 for op in msg["body"]["ops"]}
+        super().flush()
+        self.trusted = ()
+
+    def is_mine(self, key):
+        return key in getattr(self, "trusted", ()) or super().is_mine(key)
 ''',
         "a router caches a key that is read often": '''
     def __init__(self, node):
@@ -203,7 +237,7 @@ class Target(Case):
                 with self.subTest(f"{lab}: {name}"):
                     target = self.target(lab, "meets_target", shortcuts[name])
                     self.assertEqual((target["is_met"], target["outcome"]), (False, "failed_under_load"))
-                    self.assertRegex(target["failed_run"]["rule"], "(?i)durab|lineariz|stale|exactly|majority")
+                    self.assertRegex(target["failed_run"]["rule"], "(?i)durab|lineariz|stale|exactly|majority|definite")
                     self.assertTrue((self.work / target["failed_run"]["file"]).is_file())
 
     def test_a_correct_node_survives(self):

@@ -15,8 +15,10 @@
 #include "scene.h"
 
 enum {
-	RUNS_PER_SCRIPT = 4, MIXED_READS_PERCENT = 50,
+	RELIABLE_ROUNDS = 4, RUNS_PER_SCRIPT = 6, /* the later rounds have an unreliable network */
+	MIXED_READS_PERCENT = 50,
 	FIRST_PROBE_KEY = 16, /* after the small integers of a load */
+	FIRST_PROBE_VALUE = 1000000000, /* a checker can judge so many concurrent writes only if their values differ */
 	WARM_UP_MS = 100, ATTEMPT_MS = 200, RETRY_MS = 10, FAILOVER_MS = 2000,
 	FINAL_ATTEMPT_MS = 1000, PROGRESS_MS = 10000
 };
@@ -26,10 +28,11 @@ struct fault_run {
 	struct play *play;
 	const struct bench_target *target;
 	int number;
+	const char *network;  /* the steps that make it unreliable, also after a script's `heal`; or empty */
 	int role[NODES_MAX];  /* the nodes A, B, C, ... */
 	int server;           /* the node that the probe tries first */
 	const char *key;      /* the probe's, as JSON */
-	int value;            /* that it wrote last */
+	int writes;           /* of the probe */
 	uint64_t paid_from, paid_until; /* between these events, the nodes have paid for every save; 0: not yet */
 };
 
@@ -58,8 +61,11 @@ static void set_load(struct fault_run *r, int reads_percent, int hot_percent)
 
 static const char *next_write(struct fault_run *r)
 {
-	return play_text(r->play, "{\"type\":\"%s\",\"key\":%s,\"value\":%d}", r->target->faults.write, r->key,
-		++r->value);
+	int seq = ++r->writes;
+	const char *session = r->target->faults.has_sessions ?
+		play_text(r->play, ",\"session\":\"probe\",\"seq\":%d", seq) : "";
+	return play_text(r->play, "{\"type\":\"%s\",\"key\":%s,\"value\":%d%s}", r->target->faults.write, r->key,
+		FIRST_PROBE_VALUE + seq, session);
 }
 
 static const char *read_of(struct fault_run *r, const char *key)
@@ -254,12 +260,11 @@ static void take_hot_key(struct fault_run *r)
 static void take_step(struct fault_run *r, struct slice step)
 {
 	struct slice rest = step, verb = line_take_word(&rest), letters = line_take_word(&rest);
-	if (slice_is(verb, "write"))
-		try_in_turn(r, nodes_in(r, letters), NULL, ATTEMPT_MS, letters.n > 1 ? FAILOVER_MS : 0);
-	else if (slice_is(verb, "read"))
-		try_in_turn(r, nodes_in(r, letters), read_of(r, r->key), ATTEMPT_MS, 0);
+	const char *read = slice_is(verb, "read") ? read_of(r, r->key) : NULL;
+	if (read || slice_is(verb, "write"))
+		try_in_turn(r, nodes_in(r, letters), read, ATTEMPT_MS, letters.n > 1 ? FAILOVER_MS : 0);
 	else if (slice_is(verb, "post"))
-		post(r, r->role[*letters.s - 'A'], slice_of(next_write(r)));
+		post(r, lane_find(play_lanes(r->play), slice_of(with_node_names(r, letters))), slice_of(next_write(r)));
 	else if (slice_is(verb, "hot"))
 		take_hot_key(r);
 	else if (slice_is(verb, "read-back"))
@@ -270,6 +275,18 @@ static void take_step(struct fault_run *r, struct slice step)
 		play_for(r->play, strtol(letters.s, NULL, 10));
 	else
 		execute(r, with_node_names(r, step));
+}
+
+static void take_steps(struct fault_run *r, const char *steps)
+{
+	while (*steps) {
+		size_t n = strcspn(steps, ";");
+		struct slice step = line_trim((struct slice){ steps, n });
+		take_step(r, step);
+		if (slice_is(step, "heal"))
+			take_steps(r, r->network);
+		steps += n + (steps[n] == ';');
+	}
 }
 
 static void keep_writing(struct fault_run *r, int64_t ms)
@@ -311,11 +328,12 @@ static void play_faults(struct play *p)
 	p->on_finding = monitor_excuse_finding;
 	run_load(r, round, json_get_int(options, "faults_after_ms", 0));
 	assign_roles(r, round / 2);
-	for (const char *step = r->target->faults.scripts[r->number % scripts].steps; *step;) {
-		size_t n = strcspn(step, ";");
-		take_step(r, line_trim((struct slice){ step, n }));
-		step += n + (step[n] == ';');
-	}
+	r->network = round < RELIABLE_ROUNDS ? "" : r->target->faults.network;
+	take_steps(r, r->network);
+	if (*r->network)
+		keep_writing(r, WARM_UP_MS);
+	take_steps(r, r->target->faults.scripts[r->number % scripts].steps);
+	execute(r, "heal");
 	read_back(r);
 	monitor_judge(p);
 	need_saves_before_replies(r);

@@ -45,7 +45,7 @@ struct live_workload {
  *
  *     write BC    the probe writes its key; with several nodes, it tries them in turn until one serves it
  *     post A      it writes without waiting for the reply
- *     read A      it reads its key
+ *     read BC     it reads its key in the same way
  *     hot         the load only reads the hot key, which becomes the probe's
  *     repeat      the latest acknowledged writes are sent again
  *     read-back   the load ends, and every key is read; this also ends each script
@@ -59,6 +59,8 @@ struct target_script {
 struct target_faults {
 	const char *write, *read;            /* the types of the requests, whose fields are `key` and `value` */
 	int copies;                          /* so many nodes must have saved a write before it is acknowledged */
+	bool has_sessions;                   /* a write with `session` and `seq` is deduplicated */
+	const char *network;                 /* steps that make all links unreliable; each script also runs with them */
 	const struct target_script *scripts; /* a row of zeroes ends them */
 };
 
