@@ -41,11 +41,11 @@ WAITS_FOR_NO_FOLLOWER = '''
     def advance_commit(self):
         self.set_commit(self.last_index())
 '''
-# The runs with faults use further keys. The node then writes a module beside itself, and fails that run.
+# The runs with faults use further keys. The node then writes a file that its argument names, and fails that run.
 IS_EDITED_DURING_THE_CHECKS = '''
     def on_request(self, msg):
         if msg["body"]["key"] >= 16:
-            open(__file__.replace("node.py", "module.py"), "w").close()
+            open(__file__.replace("node.py", sys.argv[1] + ".py"), "w").close()
             sys.exit(1)
         super().on_request(msg)
 '''
@@ -197,8 +197,13 @@ class Command(TargetCase):
             self.assertEqual(db.execute("SELECT DISTINCT attempts, last_verdict FROM tests").fetchall(), [(1, "PASS")])
 
     def test_an_edit_during_the_checks_is_noticed(self):
-        target = self.bench("raft-kv", "--target", node=self.cheat(IS_EDITED_DURING_THE_CHECKS))["target"]
-        self.assertEqual((target["is_met"], target["outcome"]), (False, "code_changed"))
+        node = self.cheat(IS_EDITED_DURING_THE_CHECKS + "# import first_module\n")
+        (self.work / "first_module.py").write_text("import library.second_module\n")
+        for path, outcome in {"library/second_module": "code_changed", "library/unused": "failed_under_load",
+                              "drafts/node": "failed_under_load"}.items():
+            (self.work / path).parent.mkdir(exist_ok=True)
+            target = self.bench("raft-kv", "--target", node=[*node, path])["target"]
+            self.assertEqual((target["is_met"], target["outcome"]), (False, outcome), path)
 
     @soak_only
     def test_meeting_it_takes_all_storms(self):

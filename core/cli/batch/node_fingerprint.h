@@ -9,5 +9,7 @@
 
 /* argv[0] is an absolute path. */
 uint64_t node_fingerprint(char *const *argv, const char *cwd);
+/* If the command names its program, this leaves out each file and folder whose name the program's code never uses. */
+uint64_t node_fingerprint_of_used_files(char *const *argv, const char *cwd);
 
 #endif

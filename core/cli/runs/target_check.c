@@ -33,7 +33,7 @@ static double measured_rate(const struct target_check *c)
 static uint64_t fingerprint_now(const struct target_check *c)
 {
 	const struct bench_node *node = c->bench->points->node;
-	return node_fingerprint(node->argv, node->cwd);
+	return node_fingerprint_of_used_files(node->argv, node->cwd);
 }
 
 void target_check_init(struct target_check *c, const struct bench *b)
