@@ -154,6 +154,23 @@ class Bench(LabCase):
             self.assertAlmostEqual(measured / calculated, 1, delta=0.02, msg=(measured, calculated))
         self.assertEqual((light["rate"], light["bottlenecks"], heavy["bottlenecks"]), (500, [], ["n1"]))
 
+    def test_a_low_rate_is_counted_exactly(self):
+        points = self.report("echo -n 1 --rate 1,13,20", ECHO)["points"]
+        self.assertEqual([(point["requests_per_second"], point.get("misses_rate")) for point in points],
+                         [(1, None), (13, None), (20, None)])
+
+    def test_slow_replies_make_the_clients_the_limit_of_a_rate(self):
+        node = self.node('node.on("echo", lambda m: node.timer(m["src"], 100, lambda: answer(m)))\nnode.run()\n')
+        points = self.report("echo -n 1 --rate 3,600,1000 --for 500ms", node)["points"]
+        for key in "misses_rate", "is_limited_by_clients":
+            self.assertEqual([point.get(key) for point in points], [None, None, True])
+        text = self.dlab("bench", *"echo -n 1 --rate 1000 --for 100ms -j 1 --no-reference --".split(), *node)
+        self.assertIn("The clients are the limit", text.unwrapped)
+
+    def test_a_few_timeouts_are_reported(self):
+        point = self.point("echo -n 1 --rate 200", self.node(IGNORES_A_FEW))
+        self.assertIn(f"{point['timeouts']} of ", point["note"])
+
     def test_the_rate_counts_each_request_of_an_operation(self):
         self.assertAlmostEqual(self.point("quorum --rate 60 --reads 0%")["requests_per_second"], 60, delta=1.2)
 

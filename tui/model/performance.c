@@ -1,5 +1,6 @@
 #include "performance.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #include "compare.h"
@@ -193,7 +194,8 @@ bool performance_measure(struct performance *p, struct survey *survey, struct so
 void performance_print_throughput(struct buf *b, const struct performance *p)
 {
 	double seconds = (double)(p->to_ns - p->from_ns) / (double)NS_PER_S;
-	buf_printf(b, "%.0f requests/s", seconds > 0 ? p->successes / seconds : 0);
+	long rate = seconds > 0 ? lrint(p->successes / seconds) : 0;
+	buf_printf(b, "%ld request%s/s", rate, rate == 1 ? "" : "s");
 }
 
 void performance_print_timeouts(struct buf *b, const struct performance *p)

@@ -11,8 +11,7 @@
 
 enum {
 	FIGURES = 4, FIGURE_COLUMNS = 7, BUSIEST_COLUMNS = 10, BAR_MAX = 44, AROUND_BAR = 36,
-	ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50, NAMES_SHOWN = 4, NOTABLE_PAUSES_PERCENT = 25,
-	KEEPS_UP_PERCENT = 97 /* of a fixed rate */
+	ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50, NAMES_SHOWN = 4, NOTABLE_PAUSES_PERCENT = 25
 };
 
 const char *bench_node_name(const struct bench_node *node)
@@ -256,11 +255,6 @@ static void print_activities(struct buf *text, const json_t *figures)
 		buf_str(text, " An `error` such as \"key does not exist\" is a result, and counts as a success.");
 }
 
-static bool misses_rate(const struct bench_point *point)
-{
-	return bench_figures(point) && 100 * bench_figure(point, "requests_per_second") < KEEPS_UP_PERCENT * point->rate;
-}
-
 static void print_finding(struct buf *text, const json_t *figures)
 {
 	const json_t *busiest = json_get(figures, "busiest"), *bottlenecks = json_get(figures, "bottlenecks");
@@ -292,9 +286,9 @@ static void print_bottleneck(const struct style *s, const struct bench *b, const
 	struct buf text = BUF_EMPTY;
 	begin_remark(&text, b, point);
 	print_finding(&text, figures);
-	if (json_get(figures, "is_limited_by_clients") && (!point->rate || misses_rate(point)))
-		buf_printf(&text, " The clients are the limit: with %d request%s at a time, they cannot keep the nodes busy.",
-			point->clients, point->clients == 1 ? "" : "s");
+	if (json_get(figures, "is_limited_by_clients"))
+		buf_printf(&text, " The clients are the limit: with %d request%s at a time, they cannot %s.", point->clients,
+			point->clients == 1 ? "" : "s", point->rate ? "send at this rate" : "keep the nodes busy");
 	if (json_array_size(behind)) {
 		buf_char(&text, ' ');
 		print_names(&text, behind);
@@ -312,10 +306,11 @@ static void print_missed_rate(const struct style *s, const struct bench *b)
 {
 	struct buf text = BUF_EMPTY;
 	for (const struct bench_point *point = b->points; point < b->points + b->per_node; point++) {
-		if (!misses_rate(point) || json_get(bench_figures(point), "note"))
+		if (!json_get(bench_figures(point), "misses_rate") || json_get(bench_figures(point), "note"))
 			continue;
 		begin_remark(&text, b, point);
-		buf_str(&text, ", requests pile up, so the latency grows for as long as the load lasts.");
+		buf_printf(&text, ", requests pile up%s, so the latency grows for as long as the load lasts.",
+			json_get(bench_figures(point), "is_limited_by_clients") ? " at the clients" : "");
 		print_paragraph(s, s->yellow, &text);
 		return;
 	}

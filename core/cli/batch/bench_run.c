@@ -14,6 +14,7 @@
 #include "work_meter.h"
 
 enum { LIMIT_MS = 600000, SETUP_LIMIT_MS = 10000, SETUP_RETRY_MS = 50, SETUP_PAUSE_MS = 500, WINDOW_PARTS = 4 };
+enum { FEW_PAUSES_PERCENT = 10 };
 
 /* --- commands --- */
 
@@ -160,21 +161,23 @@ static json_t *nodes_with(struct play *p, const struct node_performance *node, e
 	return names;
 }
 
-/* More clients do not help if they wait mostly for locks or timers, rather than for the nodes' work. */
-static bool is_limited_by_clients(const struct bench_window *w, const struct node_performance *node, int worst)
+/* A fixed rate needs an idle client whenever a request is due. Otherwise, more clients do not help if they wait
+ * mostly for locks or timers, rather than for the nodes' work. */
+static bool lacks_clients(const struct bench_window *w, const struct node_performance *node, const json_t *figures)
 {
-	double backlog = bottleneck_backlog(node, play_nodes(w->play), STRAIN_NONE);
-	return node[worst].strain != STRAIN_BOTTLENECK && 2 * backlog >= w->clients;
+	if (w->rate)
+		return json_get_int(figures, "paused_percent", 0) <= FEW_PAUSES_PERCENT && json_get(figures, "misses_rate");
+	return 2 * bottleneck_backlog(node, play_nodes(w->play), STRAIN_NONE) >= w->clients;
 }
 
-static void report_work(struct play *p, uint64_t from_seq, const struct bench_window *w, json_t *figures)
+static void report_work(struct play *p, const struct bench_window *w, json_t *figures)
 {
 	struct work_meter *meter = arena_zero(play_arena(p), sizeof *meter);
 	struct node_performance node[NODES_MAX] = { { 0 } };
 	size_t count;
 	const struct client_wait *waits = bench_window_waits(w, &count);
 	json_t *busy = json_object();
-	read_work(p, from_seq, w->from_ns, meter, node);
+	read_work(p, w->from_seq, w->from_ns, meter, node);
 	read_lulls(p, w->from_ns, node);
 	int worst = bottleneck_find(node, play_nodes(p), waits, count);
 	for (int i = 0; i < play_nodes(p); i++)
@@ -182,7 +185,7 @@ static void report_work(struct play *p, uint64_t from_seq, const struct bench_wi
 	json_object_set_new(figures, "busy_percent", busy);
 	json_object_set_new(figures, "bottlenecks", nodes_with(p, node, STRAIN_BOTTLENECK));
 	json_object_set_new(figures, "falling_behind", nodes_with(p, node, STRAIN_BEHIND));
-	if (is_limited_by_clients(w, node, worst) && !json_get(figures, "note"))
+	if (node[worst].strain != STRAIN_BOTTLENECK && lacks_clients(w, node, figures) && !json_get(figures, "note"))
 		json_object_set_new(figures, "is_limited_by_clients", json_true());
 	if (work_busiest(meter, &p->lanes, play_now(p)) != LANE_NONE)
 		json_object_set_new(figures, "busiest", json_pack("{ss sO si so}", "node", play_node_name(p, worst),
@@ -249,14 +252,13 @@ static void measure(struct live_commands *c, struct bench_window *w, const json_
 	play_note(p, "the measurement begins");
 	execute(c, SLICE("load off"));
 	execute(c, slice_of(json_text(script, "load")));
-	uint64_t from_seq = trace_count(p->trace);
 	bench_window_measure(w, json_get_int(script, "ms", 0));
 	play_pump(p, play_now(p)); /* a handler's reports come after its reply */
 	monitor_judge(p);
 	json_t *figures = p->result->figures = json_object();
 	bench_window_report(w, figures);
 	report_messages(p, w, figures);
-	report_work(p, from_seq, w, figures);
+	report_work(p, w, figures);
 	note_checks(p, monitor_report(p), figures);
 }
 
@@ -268,7 +270,7 @@ static void play_point(struct play *p)
 	const struct lab *lab = live_state(c).lab;
 	const struct live_setup *setup = live_setup_of(lab);
 	struct bench_window w = { .play = p, .clients = (int)json_get_int(script, "clients", 1),
-		.has_rate = json_get_int(script, "rate", 0) > 0, .is_brief = json_is_true(json_get(script, "is_brief")),
+		.rate = (int)json_get_int(script, "rate", 0), .is_brief = json_is_true(json_get(script, "is_brief")),
 		.max_successes = setup->bench.max_requests ? setup->bench.max_requests : BENCH_REQUESTS_MAX };
 	monitor_begin(p, lab, MONITOR_FAILS);
 	p->on_finding = monitor_excuse_finding;

@@ -19,6 +19,7 @@ enum {
 	FAILURES_MAX = 5000,           /* a node that refuses everything does so very fast */
 	NOTABLE_FAILURES_PERCENT = 10, /* of the requests, or of the clients' time */
 	OVERDUE_RATIO = 2,             /* to the slowest success */
+	KEEPS_UP_PERCENT = 97,         /* of a fixed rate */
 	QUOTE_COLUMNS = 120
 };
 
@@ -96,6 +97,7 @@ static bool advance(struct bench_window *w, int64_t until_ns)
 static void restart(struct bench_window *w)
 {
 	w->from_ns = play_now(w->play);
+	w->from_seq = trace_count(w->play->trace);
 	w->successes = w->errors = w->timeouts = w->error_results = 0;
 }
 
@@ -142,7 +144,7 @@ void bench_window_warm_up(struct bench_window *w)
 	if (!w->successes)
 		return;
 	int64_t ready_ns = play_now(w->play), until_ns = ms_from_now(w, WARM_UP_LIMIT_MS);
-	int64_t earliest_ns = ms_from_now(w, w->has_rate ? RATE_WARM_UP_MS : 0);
+	int64_t earliest_ns = ms_from_now(w, w->rate ? RATE_WARM_UP_MS : 0);
 	for (int rounds = 1; complete_round(w, (size_t)w->clients, until_ns); rounds++) {
 		bool has_had_enough = rounds >= WARM_UP_ROUNDS && w->successes >= WARM_UP_REQUESTS &&
 			play_now(w->play) >= earliest_ns;
@@ -158,7 +160,7 @@ static bool has_lasted(const struct bench_window *w, int64_t ms)
 		return elapsed_ms >= ms;
 	if (w->is_brief)
 		return elapsed_ms >= BRIEF_MS || w->successes >= BRIEF_REQUESTS;
-	return elapsed_ms >= USUAL_MS || (w->successes >= AMPLE_REQUESTS && !w->has_rate);
+	return elapsed_ms >= USUAL_MS || (w->successes >= AMPLE_REQUESTS && !w->rate);
 }
 
 static const char *why_early(const struct bench_window *w)
@@ -170,15 +172,32 @@ static const char *why_early(const struct bench_window *w)
 	return play_text(w->play, "the lesson promises a node at most %lld requests in a run", (long long)w->max_successes);
 }
 
+/* Runs until a request is due, and at least `ns` after the start. */
+static void complete_interval(struct bench_window *w, int64_t start_ns, int64_t ns)
+{
+	int64_t intervals = (ns * w->rate + NS_PER_S - 1) / NS_PER_S;
+	while (w->rate && advance(w, start_ns + intervals * NS_PER_S / w->rate))
+		;
+}
+
 void bench_window_measure(struct bench_window *w, int64_t ms)
 {
+	complete_interval(w, play_now(w->play), 1);
 	int64_t until_ns = ms_from_now(w, ms + WINDOW_LIMIT_MS);
-	size_t round = w->has_rate ? 1 : (size_t)w->clients;
+	size_t round = w->rate ? 1 : (size_t)w->clients;
 	restart(w);
 	while (complete_round(w, round, until_ns) && has_room_for_round(w, round))
 		if (w->successes >= FEWEST_REQUESTS && w->successes >= FEWEST_ROUNDS * round && has_lasted(w, ms))
 			break;
+	complete_interval(w, w->from_ns, play_now(w->play) - w->from_ns);
 	w->early_end = has_lasted(w, ms) ? NULL : why_early(w);
+}
+
+/* One request more may be pending at the end than at the start. */
+static bool misses_rate(const struct bench_window *w)
+{
+	int64_t due = (play_now(w->play) - w->from_ns) * w->rate / NS_PER_S;
+	return 100 * ((int64_t)w->successes + 1) < KEEPS_UP_PERCENT * due;
 }
 
 /* --- the clients' time --- */
@@ -269,13 +288,14 @@ static void print_lost_time(struct buf *b, const struct client_time *time)
 	buf_printf(b, "The clients spent %d%% of their time on requests that did not succeed. ", time->lost_percent);
 }
 
-/* NULL if nearly all requests have succeeded, and the others took little time. */
+/* NULL if nearly all requests have succeeded, and the others were refused quickly. */
 static json_t *note_of(const struct bench_window *w, const struct client_time *time)
 {
 	struct buf b = BUF_EMPTY;
 	size_t failures = w->errors + w->timeouts;
 	bool has_lost_time = time->lost_percent >= NOTABLE_FAILURES_PERCENT;
-	if (w->successes && !has_lost_time && 100 * failures < NOTABLE_FAILURES_PERCENT * (w->successes + failures))
+	bool has_few_failures = 100 * failures < NOTABLE_FAILURES_PERCENT * (w->successes + failures);
+	if (w->successes && !w->timeouts && !has_lost_time && has_few_failures)
 		return NULL;
 	bool has_stopped = play_now(w->play) - w->last_success_ns > w->last_success_ns - w->from_ns;
 	if (!w->all_successes)
@@ -285,6 +305,8 @@ static json_t *note_of(const struct bench_window *w, const struct client_time *t
 	print_failures(&b, w);
 	if (w->successes && has_lost_time)
 		print_lost_time(&b, time);
+	if (w->successes && w->timeouts)
+		buf_str(&b, "The latency leaves out requests that never succeeded. ");
 	json_t *note = json_stringn(b.s, b.n - 1);
 	buf_done(&b);
 	return note;
@@ -314,6 +336,8 @@ void bench_window_report(struct bench_window *w, json_t *figures)
 	json_object_set_new(figures, "to_ms", json_integer(play_now(w->play) / NS_PER_MS));
 	if (w->early_end)
 		json_object_set_new(figures, "ended_early", json_string(w->early_end));
+	if (misses_rate(w))
+		json_object_set_new(figures, "misses_rate", json_true());
 	json_object_set_new(figures, "error_results", json_integer((json_int_t)w->error_results));
 	json_object_set_new(figures, "lost_percent", json_integer(time.lost_percent));
 	json_object_set_new(figures, "paused_percent", json_integer(time.paused_percent));

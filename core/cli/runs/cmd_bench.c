@@ -551,7 +551,7 @@ static const struct cmd_option options[] = {
 	{ .name = "clients", .letter = 'c', .value = "LIST",
 	  .help = "the numbers of clients, each of which has one request at a time (default: the lab's)" },
 	{ .name = "rate", .value = "LIST",
-	  .help = "send this many requests a second, such as 200,400,800, however slowly the nodes reply" },
+	  .help = "send this many requests a second, such as 200,400,800, with up to 64 pending at a time" },
 	{ .name = "reads", .value = "PERCENT", .help = "the share of requests that only read, such as 90%" },
 	{ .name = "hot", .value = "PERCENT", .help = "the share of requests that go to one hot key, such as 50%" },
 	{ .name = "fault", .value = "FAULT",
