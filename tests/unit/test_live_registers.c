@@ -382,6 +382,18 @@ static void test_stale_reads_are_found_when_the_search_gives_up(void **state)
 	}
 }
 
+static void test_a_repeated_write_is_found_when_the_search_gives_up(void **state)
+{
+	(void)state;
+	static struct sample s;
+	struct check_run check = { 0 };
+	generate_hard_history(&s, 31, 7);
+	add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = NEVER_WRITTEN });
+	add_op(&s, (struct lin_op){ .f = LIN_READ, .result = 7 });
+	assert_true(check_live(&s, &check, s.events));
+	assert_non_null(check.gap);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -392,6 +404,7 @@ int main(void)
 		cmocka_unit_test(test_an_unknown_outcome_takes_effect_once_across_a_cut),
 		cmocka_unit_test(test_equal_updates_take_effect_once_each_across_a_cut),
 		cmocka_unit_test(test_stale_reads_are_found_when_the_search_gives_up),
+		cmocka_unit_test(test_a_repeated_write_is_found_when_the_search_gives_up),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
