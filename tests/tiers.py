@@ -194,7 +194,6 @@ def release():
     yield from (script(f"cli/{name}") for name in RELEASE_SCRIPTS)
     yield from (script(path) for folder in ("faults", "debug") for path in scripts_in(folder))
     yield long_form("cli/test_bench_target.py")
-    yield long_form("cli/test_target_faults.py")
     yield long_form("lessons/speed.py")
     yield script("compat/run.py")
     yield from (script(f"lessons/{name}") for name in ("breaks.py", "snippets.py"))
@@ -231,6 +230,7 @@ def sweeps():
     for study in sorted(ROOT.glob("stages/*/case-studies/*/lab.txt")):
         yield long_form("cli/test_case_studies.py", study.parent.name, lane=ALONE)
     yield long_form("cli/test_decisive_steps.py")
+    yield long_form("cli/test_target_faults.py")
     yield script("cli/demo.sh", name="cli/demo.sh, 10 seeds", minutes=120, env={"DEMO_SEEDS": "10"})
     for path in "docker/course.py", "docker/main_path.py", "docker/terminals.py":
         yield script(path, env=LONG, minutes=120, lane=DOCKER)
