@@ -45,7 +45,7 @@ static void add_header(struct table *t, const char *before, const char *after)
 }
 
 /* Without a row, adds the points possible. Missing and excused work has points only as a part of a total. */
-static void add_scores(struct table *t, const struct student_result *row, const char *excused_in_canvas)
+static void add_scores(struct table *t, const struct student_result *row, const char *canvas_excuse)
 {
 	const struct class_results *r = t->class;
 	const double *points = row ? row->points : r->possible;
@@ -54,7 +54,7 @@ static void add_scores(struct table *t, const struct student_result *row, const 
 		if (t->has_column[i] && (!s || (s->scored && !s->excuse)))
 			add_number(t, points[i]);
 		else if (t->has_column[i])
-			buf_printf(&t->text, ",%s", s->excuse && strcmp(s->excuse, EXCUSED_IN_CANVAS) == 0 ? excused_in_canvas : "");
+			buf_printf(&t->text, ",%s", s->excuse && strcmp(s->excuse, EXCUSED_IN_CANVAS) == 0 ? canvas_excuse : "");
 	}
 	if (t->assignment)
 		add_number(t, assignment_total(r, points));
