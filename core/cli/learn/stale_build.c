@@ -89,25 +89,30 @@ static void backdate_crates(struct build_check *c)
 	}
 }
 
-/* With B among its flags, make rebuilds intermediate files too, even if a script calls it. */
+static bool builds_with(const json_t *entry, const char *tool)
+{
+	return slice_is(slice_of(json_string_value(json_array_get(json_get(entry, "build"), 0))), tool);
+}
+
+/* With -B, make rebuilds intermediate files too. The variable reaches a make that a script calls, but not a sandbox. */
 static int build_from_scratch(struct build_check *c, const struct workspace *w, const char *lab, run_command *run,
 	struct err *e)
 {
 	struct workspace forced = *w;
 	forced.doc = json_deep_copy(w->doc);
-	json_t *command = json_get(json_get(json_get(forced.doc, "labs"), lab), "build");
-	json_array_insert_new(command, 0, json_string("MAKEFLAGS=B"));
-	json_array_insert_new(command, 0, json_string("env"));
+	json_t *entry = json_get(json_get(forced.doc, "labs"), lab);
+	const char *flags = arena_printf(&c->arena, "%s", getenv("MAKEFLAGS") ? getenv("MAKEFLAGS") : "");
+	if (builds_with(entry, "make"))
+		json_array_insert_new(json_get(entry, "build"), 1, json_string("-B"));
+	setenv("MAKEFLAGS", "B", 1);
 	backdate_crates(c);
 	int rc = build_and_keep_warnings(&forced, lab, run, e);
+	if (*flags)
+		setenv("MAKEFLAGS", flags, 1);
+	else
+		unsetenv("MAKEFLAGS");
 	json_decref(forced.doc);
 	return rc;
-}
-
-/* Go compares contents itself. */
-static bool builds_with_go(const json_t *entry)
-{
-	return slice_is(slice_of(json_string_value(json_array_get(json_get(entry, "build"), 0))), "go");
 }
 
 /* Returns whether one of dlab's builds has made the product. Only then may it be removed, because a custom command may
@@ -143,7 +148,7 @@ static json_t *hash_sources(const struct workspace *w, const char *lab, const ch
 int build_current_sources(const struct workspace *w, const char *lab, run_command *run, struct err *e)
 {
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
-	if (builds_with_go(entry))
+	if (builds_with(entry, "go")) /* it compares contents itself */
 		return build_and_keep_warnings(w, lab, run, e);
 	const char *product = rebuild_product(entry);
 	product = product && !is_source_file(product) ? product : NULL;
