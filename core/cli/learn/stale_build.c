@@ -139,6 +139,7 @@ static json_t *hash_sources(const struct workspace *w, const char *lab, const ch
 	struct changes *files = changes_open(w->root);
 	char *folder = lab_code_folder(w, lab);
 	json_t *sources = changes_hashes(files, is_source_file, folder);
+	json_object_del(sources, "dlab.json");
 	json_object_del(sources, product && starts_with(product, "./") ? product + strlen("./") : product);
 	free(folder);
 	changes_close(files);
