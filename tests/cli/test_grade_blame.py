@@ -24,7 +24,10 @@ class Blame(GradingTest):
         """Both map a submission's name to its files, and to a text that its report must quote."""
         self.put({"class": {name: files for name, (files, _) in {**mistakes, **missing}.items()}})
         said = self.grade("class", status=3)
-        self.assertEqual(self.scores(), dict.fromkeys(mistakes, 0), said)
+        header, *rows = self.table("grades.csv")
+        # A download that is mostly unchanged starters is held, and then has provisional scores.
+        scores = {row[0]: float(row[header.index("total")] or row[header.index("held")].split()[1]) for row in rows}
+        self.assertEqual(scores, dict.fromkeys(mistakes, 0), said)
         for name, (_, error) in mistakes.items():
             self.assertIn(error, json.loads(self.output(f"students/{name}/results.json"))["tests"][0]["output"])
         for name, (_, error) in missing.items():
