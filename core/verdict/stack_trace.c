@@ -288,7 +288,8 @@ static void take_match(struct stack_reader *r, struct reading *t, const struct f
 
 static void read_line(struct stack_reader *r, struct reading *t, char *line)
 {
-	bool is_python_exception = (t->flags & OUTERMOST_FIRST) && *line && *line != ' ';
+	/* An exception's name is one word. Other lines may be prints, since stdout and stderr are read independently. */
+	bool is_python_exception = (t->flags & OUTERMOST_FIRST) && *line && line[strcspn(line, " :")] != ' ';
 	if (is_python_exception || (t->flags & MESSAGE_FOLLOWS)) {
 		set_exception(r, is_python_exception ? "" : "panic: ", line);
 		*t = (struct reading){ .frames = t->frames, .is_whole = true };

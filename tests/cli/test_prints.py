@@ -177,6 +177,14 @@ def a_server_keeps_its_prints_and_names_its_exception():
     assert "read xxx" in failed["stderr"] and len(failed["stderr"]) < 1000, failed["stderr"]
 
 
+def a_print_inside_a_traceback_hides_no_line():
+    lines = ["Traceback (most recent call last):", '  File "server.py", line 1, in f', "read 5 bytes", "KeyError: 5"]
+    Path("server.py").write_text(f"import sys; sys.exit({chr(10).join(lines)!r})")
+    output = dlab("test echo -t one --json - -- python3 server.py", status=1)
+    seen = json.loads(output.stdout)["tests"][0]["runs"][0]["seen"]
+    assert "KeyError: 5" in seen and " at server.py:1" in seen, seen
+
+
 def a_caught_exception_is_not_the_crash():
     body = ['import traceback', 'try: 1 / 0', 'except Exception: traceback.print_exc()',
             'node.send("n1", {"type": "quit"})', 'node.on("quit", lambda _: os._exit(3))']
@@ -238,6 +246,6 @@ run_functions([*(MATRIX if SOAK else QUICK + [(prints, "python", "sim", "loop")]
                  for sdk in ("0.1.0", "0.2.0")),
                (a_rerun_that_diverges_is_discarded,), (a_log_that_differs_is_no_divergence,),
                (an_exception_survives_a_flood,), (a_caught_exception_is_not_the_crash,),
-               (a_server_keeps_its_prints_and_names_its_exception,),
+               (a_server_keeps_its_prints_and_names_its_exception,), (a_print_inside_a_traceback_hides_no_line,),
                (the_dashboard_shows_the_stack_and_opens_the_editor,), (a_forged_stack_names_no_other_file,),
                *(SLOW if SOAK else [])])
