@@ -123,9 +123,12 @@ class Advice(Case):
 
     def test_a_failure_shows_its_earlier_half(self):
         node = ROOT / "tests/wrong/two-phase-commit/presumes_abort_while_voting.py"
-        said = self.verdict("two-phase-commit/storm", node, options=["--seeds", 1], seed=recorded_seeds.seed_of(node),
+        said = self.verdict("two-phase-commit/storm", node, options=["--seeds", 1], seed=86,
                             env={"DLAB_RERUN": "0"}).unwrapped
-        self.assertRegex(said, r" decide number=(\d+) commit=false .* decide number=\1 commit=true ")
+        self.assertIn("matches the transfer", said)  # with several candidates, it follows none
+        number = re.search(r" decide number=(\d+) commit=false ", said)[1]
+        story = " ".join(line["text"] for line in self.failed["explanation"]["story"])
+        self.assertIn(f"decide number={number} commit=true", story)
 
     def wrong_node(self, name):
         node = ROOT / f"tests/wrong/{name}.py"

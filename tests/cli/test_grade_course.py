@@ -24,7 +24,8 @@ class LateClass(CourseGradingTest):
         self.put({"course": course(WITH_SCENARIOS + "extension: student-h@example.org +3 days\n"),
                   "export": gradescope_export({f"student-{name}": time for name, (time, _) in CLASS.items()},
                                               {"student-d": FORGETFUL})})
-        said = self.by_course("export")
+        self.assertRegex(self.by_course("export", status=3), "Held back: student-g")  # their first attempt was in time
+        said = self.by_course("export", "--confirm", "earlier-attempt")
         self.assertEqual(self.scores(), expected)
         self.assertEqual(self.table("grades.csv")[0], ["submission", "warm-up", "total", "of"])
         self.assertEqual({row[0]: float(row[-1]) for row in self.table("canvas.csv")[1:]},

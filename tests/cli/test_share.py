@@ -76,7 +76,7 @@ class Requests(ShareTest):
         visitor = Visitor(server.url, 1)
         forms = visitor.request("GET", "/page/lab").body["forms"]
         self.assertCountEqual([form["type"] for form in forms], ["buy", "reset", "stock"])
-        self.assertEqual([feed["request"] for feed in visitor.state().body["feeds"]["n1"]], [{"type": "stock"}])
+        self.assertEqual(visitor.state().body["feeds"]["n1"], [])  # only a declared read is polled
         for kind in *reserved, "wipe":
             self.assertEqual(visitor.post(f"/n1/{kind}").status, 403, kind)
         self.assertEqual(visitor.post("/n1/buy").status, 200)
