@@ -42,7 +42,7 @@ def gaps(lab_id):
 
 
 def roadmap(tracks):
-    return re.findall(rf'\{{ "([\w-]+)", (?:{tracks})', (ROOT / "core/cli/catalogue/roadmap.c").read_text())
+    return re.findall(rf'\{{ "([\w-]+)", (?:{tracks})', (ROOT / "core/learner/catalogue/roadmap.c").read_text())
 
 
 def built_in_labs():

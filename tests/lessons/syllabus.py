@@ -17,7 +17,7 @@ DOCSTRING = re.compile(r'^[ \t]*""".*?""".*?$', re.M | re.S)
 
 
 def hours_of(lab):
-    """As in core/cli/progress/plan.c."""
+    """As in core/learner/progress/plan.c."""
     source = DOCSTRING.sub("", "".join(path.read_text() for path in ROOT.glob(f"solutions/{lab}/python/*.py")))
     return 1 + sum(bool(line.strip()) and not line.strip().startswith("#") for line in source.splitlines()) / 20
 

@@ -137,7 +137,7 @@ def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
     yield from map(c_check, files["c"])
     yield from map(go_check, files["go"])
     in_browser = [path for path in files["javascript"]
-                  if {ROOT / "tui", ROOT / "core/export", ROOT / "core/cli/serve"} & set(path.resolve().parents)]
+                  if {ROOT / "tui", ROOT / "core/export", ROOT / "core/serve"} & set(path.resolve().parents)]
     files["javascript"] = [path for path in files["javascript"] if path not in in_browser]
     yield from map(browser_check, in_browser)
     if commonjs := [path for path in files["commonjs"] if ROOT / "tests" not in path.resolve().parents]:

@@ -1,16 +1,14 @@
 /* cmd.h - a command of `dlab`: one command, one file, one constant struct. main.c holds the table.
  *
- * Help, man page and completion are made from these tables, so they cannot differ from the program. Only cmd_*.c
- * and main.c print. Exit status: 0 passed, 1 failed, 2 used wrongly, 3 the world failed. */
+ * Help, man page and completion are made from these tables, so they cannot differ from the program. */
 #ifndef DLAB_CMD_H
 #define DLAB_CMD_H
 
 #include <stdio.h>
 
 #include "base.h"
+#include "exit_status.h"
 #include "output_check.h"
-
-enum { EXIT_PASSED = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_WORLD = 3 };
 
 struct cmd_option {
 	const char *name;  /* long name without dashes; NULL ends the table */

@@ -231,7 +231,7 @@ const struct command cmd_new_lab = {
 		"in Python, a lesson, hints, a demo, a reference and wrong nodes. See `dlab guide own-lab`.\n\n"
 		"With --stage, it creates a lab in C in dlab's source tree instead.\n"
 		"That lab passes `make check-labs` and `make lint`. The number in its `position` file orders it\n"
-		"within its stage. It is on the main path until you give it a row in core/cli/catalogue/roadmap.c.\n"
+		"within its stage. It is on the main path until you give it a row in core/learner/catalogue/roadmap.c.\n"
 		"No existing file is changed. See labs/README.md for the next steps.",
 	.options = options,
 	.run = run,

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "cmd.h"
+#include "exit_status.h"
 #include "subprocess.h"
 
 enum { CAPTURE_MAX = 64 << 20 };

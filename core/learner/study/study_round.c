@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "build_messages.h"
-#include "cmd.h"
+#include "exit_status.h"
 #include "compare.h"
 #include "lab_files.h"
 #include "study.h"
