@@ -1,11 +1,9 @@
 /* dfs.c - a distributed file system in the style of GFS and HDFS: n1 keeps the metadata, and the others store blocks.
  *
- * The grader plays the client library (dfs_client.h), so it sees where each block is placed. It treats the
+ * The grader plays the client library (dfs_client.c), so it sees where each block is placed. It treats the
  * metadata server's list of replicas as a claim, and reads each replica while the nodes are isolated. */
+#include "dfs.h"
 #include "kit.h"
-#include "dfs_load.h"
-#include "dfs_overlaps.h"
-#include "dfs_steps.h"
 #include "live_setup.h"
 #include "parts/boundary_crashes.h"
 #include "phase.h"

@@ -1,4 +1,4 @@
-#include "dfs_client.h"
+#include "dfs.h"
 
 #include "copies.h"
 #include "field.h"

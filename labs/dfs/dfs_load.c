@@ -1,6 +1,5 @@
-#include "dfs_load.h"
+#include "dfs.h"
 
-#include "dfs_steps.h"
 #include "kit.h"
 #include "phase.h"
 #include "query.h"

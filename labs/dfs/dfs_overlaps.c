@@ -1,7 +1,6 @@
-#include "dfs_overlaps.h"
+#include "dfs.h"
 
 #include "kit.h"
-#include "dfs_steps.h"
 #include "scene.h"
 #include "situation.h"
 

@@ -1,4 +1,4 @@
-#include "dfs_steps.h"
+#include "dfs.h"
 
 #include "inject.h"
 #include "kit.h"

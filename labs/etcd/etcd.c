@@ -1,8 +1,7 @@
 /* etcd.c - service discovery, a configuration cache and leader election on etcd. On sim a model answers, and in real
- * time three real members do (etcd_service.h). The grader reads and writes etcd too (etcd_observer.h). */
+ * time three real members do (etcd_service.h). The grader reads and writes etcd too (etcd_observer.c). */
 #include "costs.h"
-#include "etcd_history.h"
-#include "etcd_observer.h"
+#include "etcd.h"
 #include "live_setup.h"
 #include "parts/elective_pictures.h"
 #include "parts/link_faults.h"

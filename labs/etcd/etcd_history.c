@@ -1,7 +1,6 @@
-#include "etcd_history.h"
+#include "etcd.h"
 
 #include "carried.h"
-#include "etcd_observer.h"
 #include "phase.h"
 #include "query.h"
 

@@ -1,8 +1,7 @@
-#include "etcd_observer.h"
+#include "etcd.h"
 
 #include "base64.h"
 #include "carried.h"
-#include "etcd_history.h"
 #include "pollers.h"
 #include "query.h"
 

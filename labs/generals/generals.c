@@ -4,10 +4,7 @@
  * withholds their messages. */
 #include "byzantine.h"
 #include "claims.h"
-#include "generals_campaign.h"
-#include "generals_history.h"
-#include "generals_live.h"
-#include "generals_staggered.h"
+#include "generals.h"
 #include "live_setup.h"
 #include "need_field.h"
 #include "parts/elective_pictures.h"

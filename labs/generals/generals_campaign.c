@@ -1,7 +1,6 @@
-#include "generals_campaign.h"
+#include "generals.h"
 
 #include "claims.h"
-#include "live_check.h"
 #include "need_field.h"
 #include "phase.h"
 #include "query.h"

@@ -2,10 +2,9 @@
  *
  * The loyal nodes relay each new order when its round ends. The Byzantine ones use any signature that exists by then,
  * forge the others, and send at any time. The lesson then fixes what the lieutenant relays and decides. */
-#include "generals_history.h"
+#include "generals.h"
 
 #include "claims.h"
-#include "generals_campaign.h"
 #include "parts/generated.h"
 #include "parts/near_signature.h"
 #include "scene.h"

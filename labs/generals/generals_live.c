@@ -1,7 +1,6 @@
-#include "generals_live.h"
+#include "generals.h"
 
 #include "field.h"
-#include "generals_campaign.h"
 #include "model_bounds.h"
 #include "query.h"
 

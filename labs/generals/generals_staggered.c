@@ -1,6 +1,5 @@
-#include "generals_staggered.h"
+#include "generals.h"
 
-#include "generals_campaign.h"
 #include "inject.h"
 #include "scene.h"
 #include "swarm.h"

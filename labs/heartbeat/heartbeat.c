@@ -1,11 +1,11 @@
 /* heartbeat.c - failure detection by heartbeats: a fixed timeout, an adaptive one, and the phi accrual detector.
  *
- * The test's config selects the detector. Clients keep asking every node whom it suspects, and heartbeat_rules.h
+ * The test's config selects the detector. Clients keep asking every node whom it suspects, and heartbeat_rules.c
  * compares each reply with the heartbeats that had reached that node. */
 #include "claims.h"
+#include "heartbeat.h"
 #include "kit.h"
 #include "day.h"
-#include "heartbeat_rules.h"
 #include "live_setup.h"
 #include "parts/pictures.h"
 #include "phase.h"

@@ -1,4 +1,4 @@
-#include "heartbeat_model.h"
+#include "heartbeat.h"
 
 #include <math.h>
 

@@ -1,9 +1,8 @@
-#include "heartbeat_rules.h"
+#include "heartbeat.h"
 
 #include <math.h>
 
 #include "claims.h"
-#include "heartbeat_model.h"
 #include "kit.h"
 #include "phase.h"
 #include "sight.h"

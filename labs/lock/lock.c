@@ -1,10 +1,9 @@
 /* lock.c - a lock service in the style of Chubby and ZooKeeper. n1 is a durable server, and the other nodes take locks
  * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
- * that the nodes report (lock_safety.h). */
+ * that the nodes report (lock_safety.c). */
 #include "costs.h"
 #include "live_setup.h"
-#include "lock_limits.h"
-#include "lock_saves.h"
+#include "lock.h"
 #include "model_bounds.h"
 #include "parts/link_faults.h"
 #include "scene.h"

@@ -1,8 +1,6 @@
-#include "lock_clients.h"
+#include "lock.h"
 
-#include "phase.h"
 #include "pollers.h"
-#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 

@@ -1,4 +1,4 @@
-#include "lock_limits.h"
+#include "lock.h"
 
 enum {
 	N2 = 1, N3, N4,

@@ -1,7 +1,6 @@
 #include "field.h"
 #include "live_check.h"
-#include "lock_safety.h"
-#include "query.h"
+#include "lock.h"
 #include "suspects.h"
 
 #include <stdlib.h>

@@ -1,6 +1,5 @@
-#include "lock_saves.h"
+#include "lock.h"
 
-#include "lock_clients.h"
 #include "parts/boundary_crashes.h"
 #include "stored_data.h"
 

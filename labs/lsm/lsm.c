@@ -6,7 +6,7 @@
 #include "crash_point.h"
 #include "live_check.h"
 #include "live_setup.h"
-#include "lsm_structure.h"
+#include "lsm.h"
 #include "parts/boundary_crashes.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"

@@ -1,4 +1,4 @@
-#include "lsm_client.h"
+#include "lsm.h"
 
 #include "field.h"
 #include "live_check.h"

@@ -1,5 +1,5 @@
-/* lsm_structure.c - see lsm_structure.h. */
-#include "lsm_structure.h"
+/* lsm_structure.c - see lsm.h. */
+#include "lsm.h"
 
 #include "phase.h"
 #include "query.h"

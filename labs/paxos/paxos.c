@@ -1,6 +1,6 @@
 /* paxos.c - single-decree Paxos, and a key-value store on Multi-Paxos.
  *
- * paxos_rules.h checks the protocol's rules on every message, so the tests only have to create the situations
+ * paxos_rules.c checks the protocol's rules on every message, so the tests only have to create the situations
  * in which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
 #include "calls.h"
 #include "costs.h"
@@ -19,9 +19,7 @@
 #include "kv_workload.h"
 #include "parts/boundary_crashes.h"
 #include "parts/pictures.h"
-#include "paxos_old_votes.h"
-#include "paxos_rules.h"
-#include "paxos_takeover.h"
+#include "paxos.h"
 #include "phase.h"
 #include "query.h"
 #include "situation.h"

@@ -1,4 +1,4 @@
-#include "paxos_old_votes.h"
+#include "paxos.h"
 
 #include "kit.h"
 #include "kv_checks.h"

@@ -1,5 +1,5 @@
 /* paxos_rules.c - each message is first recorded as evidence, and then checked against the evidence so far. */
-#include "paxos_rules.h"
+#include "paxos.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "paxos_takeover.h"
+#include "paxos.h"
 
 #include "field.h"
 #include "kit.h"

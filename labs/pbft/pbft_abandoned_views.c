@@ -1,8 +1,7 @@
-/* pbft_abandoned_views.c - a script (pbft_script.h) in which views start, but end before anything is prepared. What
+/* pbft_abandoned_views.c - a script (pbft_script.c) in which views start, but end before anything is prepared. What
  * such a view has assigned must not bind a later one. n2 is Byzantine: it shows a certificate only for view 1. */
 #include "parts/bft.h"
-#include "pbft_rules.h"
-#include "pbft_script.h"
+#include "pbft.h"
 #include "scene.h"
 #include "situation.h"
 

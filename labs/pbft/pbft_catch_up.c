@@ -1,11 +1,9 @@
-#include "pbft_catch_up.h"
+#include "pbft.h"
 
 #include <ctype.h>
 
 #include "inject.h"
 #include "parts/bft.h"
-#include "pbft_rules.h"
-#include "pbft_votes.h"
 #include "scene.h"
 #include "situation.h"
 #include "swarm.h"

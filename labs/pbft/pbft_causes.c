@@ -1,8 +1,7 @@
-#include "pbft_causes.h"
+#include "pbft.h"
 
 #include "hint_conditions.h"
 #include "parts/bft.h"
-#include "pbft_rules.h"
 
 static const struct wording other_sum = { "Correct replies: the sum reflects all earlier requests",
 	"Castro and Liskov (1999), section 4.3", "the sum {1} at sequence number {0}, as {b} replied at {@b}",

@@ -1,7 +1,6 @@
-#include "pbft_certificates.h"
+#include "pbft.h"
 
 #include "parts/bft.h"
-#include "pbft_history.h"
 
 bool pbft_is_signed(struct play *p, int node, const char *type, const json_t *about, const char *sig)
 {

@@ -1,9 +1,6 @@
-#include "pbft_checkpoints.h"
+#include "pbft.h"
 
-#include "kit.h"
 #include "parts/bft.h"
-#include "pbft_history.h"
-#include "pbft_rules.h"
 #include "phase.h"
 #include "wording.h"
 

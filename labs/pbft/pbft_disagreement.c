@@ -1,8 +1,6 @@
-#include "pbft_disagreement.h"
+#include "pbft.h"
 
 #include "parts/bft.h"
-#include "pbft_history.h"
-#include "pbft_rules.h"
 
 /* The senders of the votes of this type that the node of `e` had received before it, for the view, number and digest
  * of `like`. */

@@ -1,9 +1,6 @@
-#include "pbft_final_read.h"
+#include "pbft.h"
 
-#include "kit.h"
 #include "need_field.h"
-#include "pbft_history.h"
-#include "pbft_votes.h"
 #include "swarm.h"
 
 enum { READ_MS = 5000 };

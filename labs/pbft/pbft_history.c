@@ -3,7 +3,7 @@
  * A prepared certificate needs all three. Each correct replica may miss the votes, while the Byzantine one holds every
  * certificate and shows any of them. So view changes carry different certificates for one sequence number. The others
  * miss the views that n4 leads. A history is too short for a checkpoint. */
-#include "pbft_history.h"
+#include "pbft.h"
 
 #include "parts/bft_generated.h"
 #include "parts/near_signature.h"

@@ -3,11 +3,9 @@
  * Where the lesson leaves a choice, the checks accept each safe one: a replica may ignore only the forged certificate
  * in a view_change, may take any valid new_view of a view, may prepare what that carries over without waiting for the
  * pre_prepare, and may send commit once all others have. */
-#include "pbft_history.h"
+#include "pbft.h"
 
 #include "parts/bft_generated.h"
-#include "pbft_certificates.h"
-#include "pbft_rules.h"
 
 #define PAPER "Castro and Liskov (1999), "
 #define SAID "{a} sent {x} for {y} in view {0}, sequence number {1}, at {@a}"

@@ -1,9 +1,7 @@
 /* pbft_ignored_request.c - a request is withheld from the primary. To the backups, the primary is censoring it. */
-#include "pbft_ignored_request.h"
+#include "pbft.h"
 
 #include "parts/bft.h"
-#include "pbft_rules.h"
-#include "pbft_script.h"
 #include "scene.h"
 #include "situation.h"
 

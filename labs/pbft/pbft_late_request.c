@@ -1,7 +1,6 @@
-#include "pbft_late_request.h"
+#include "pbft.h"
 
 #include "parts/bft.h"
-#include "pbft_rules.h"
 #include "query.h"
 #include "scene.h"
 

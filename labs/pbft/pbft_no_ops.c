@@ -1,9 +1,7 @@
-/* pbft_no_ops.c - a script (pbft_script.h) in which view 1 carries over a full window of no-ops. Its Byzantine
+/* pbft_no_ops.c - a script (pbft_script.c) in which view 1 carries over a full window of no-ops. Its Byzantine
  * primary n2 then ignores a request, and n4 finally starts view 3. */
 #include "parts/bft.h"
-#include "pbft_certificates.h"
-#include "pbft_rules.h"
-#include "pbft_script.h"
+#include "pbft.h"
 #include "scene.h"
 #include "situation.h"
 

@@ -1,4 +1,4 @@
-#include "pbft_script.h"
+#include "pbft.h"
 
 #include "parts/bft.h"
 #include "inject.h"

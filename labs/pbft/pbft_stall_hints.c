@@ -1,7 +1,6 @@
-#include "pbft_stall_hints.h"
+#include "pbft.h"
 
 #include "parts/bft.h"
-#include "pbft_history.h"
 #include "scene.h"
 
 /* The votes of one type for one sequence number that a replica has received and sent. */

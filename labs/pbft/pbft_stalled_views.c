@@ -1,13 +1,12 @@
-/* pbft_stalled_views.c - a script (pbft_script.h) in which the others request views that never start. */
-#include "pbft_rules.h"
-#include "pbft_script.h"
+/* pbft_stalled_views.c - a script (pbft_script.c) in which the others request views that never start. */
+#include "pbft.h"
 
 #include "parts/bft.h"
 #include "scene.h"
 
 #define PAPER "Castro and Liskov (1999), section 4.5.2"
 
-enum { FAR_VIEW = 1001, STALLED_MS = 30000 };
+enum { STALLED_MS = 30000 };
 
 static const struct wording
 	followed_few = { "View change: one replica cannot depose the primary", PAPER,

@@ -1,10 +1,7 @@
-#include "pbft_view_changes.h"
+#include "pbft.h"
 
 #include "need_field.h"
 #include "parts/bft.h"
-#include "pbft_certificates.h"
-#include "pbft_history.h"
-#include "pbft_rules.h"
 #include "scene.h"
 #include "situation.h"
 

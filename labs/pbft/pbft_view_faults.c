@@ -1,6 +1,5 @@
-#include "pbft_view_faults.h"
+#include "pbft.h"
 
-#include "kit.h"
 #include "phase.h"
 #include "query.h"
 #include "situation.h"

@@ -6,7 +6,7 @@
 #include "parts/elective_pictures.h"
 #include "phase.h"
 #include "query.h"
-#include "queue_model.h"
+#include "queue.h"
 #include "swarm.h"
 #include "validation.h"
 

@@ -1,4 +1,4 @@
-#include "queue_model.h"
+#include "queue.h"
 
 #include "canon.h"
 #include "query.h"

@@ -1,7 +1,7 @@
 /* queue_saves.c - crashes the broker at each step of saving a published message. */
 #include "parts/boundary_crashes.h"
 #include "query.h"
-#include "queue_model.h"
+#include "queue.h"
 #include "stored_data.h"
 
 enum { TIMEOUT_MS = 1000, RECEIVES_MAX = 3, FIRST_VALUE = 900000 };

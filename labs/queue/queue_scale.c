@@ -1,6 +1,6 @@
 /* queue_scale.c - hundreds of messages in flight, consumers, deliveries and subscriptions, and a deadline of over a
  * minute. The lesson sets no limit on any of them. */
-#include "queue_model.h"
+#include "queue.h"
 
 enum { MANY = 300, MANY_DURABLE = 140 /* a broker may rewrite its whole file for each request */ };
 enum { LONG_ACK_MS = 70000, SHORT_ACK_MS = 4000, LARGE_MESSAGE_BYTES = 5000 };

@@ -1,6 +1,6 @@
 /* queue_session.c - one client draws subscriptions, patterns, options and messages, and the model checks each reply. */
-#include "queue_model.h"
 #include "phase.h"
+#include "queue.h"
 #include "stored_data.h"
 
 enum { SUBJECTS = 4 };

@@ -9,8 +9,6 @@
 #include "parts/pictures.h"
 #include "parts/write_crash.h"
 #include "query.h"
-#include "raft_late_messages.h"
-#include "raft_marks.h"
 #include "raft_steps.h"
 #include "swarm.h"
 

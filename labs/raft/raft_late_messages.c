@@ -1,5 +1,4 @@
 /* raft_late_messages.c - votes and entries that arrive when their receiver has moved on, however long that takes. */
-#include "raft_late_messages.h"
 
 #include "mit_course.h"
 #include "parts/pace.h"

@@ -1,4 +1,4 @@
-#include "raft_marks.h"
+#include "raft_steps.h"
 
 #include "carried.h"
 #include "field.h"

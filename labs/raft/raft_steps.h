@@ -25,6 +25,8 @@
 #ifndef DLAB_RAFT_STEPS_H
 #define DLAB_RAFT_STEPS_H
 
+#include "lab.h"
+#include "mark.h"
 #include "parts/raft.h"
 #include "phase.h"
 #include "scene.h"
@@ -134,5 +136,14 @@ void raft_pending_removal(struct play *, lane_set, int64_t ms);
 void raft_begin_removal(struct play *, lane_set, int64_t);
 void raft_end_removal(struct play *, lane_set, int64_t);
 void raft_two_changes(struct play *, lane_set, int64_t);
+
+/* --- raft_late_messages.c: phases for three nodes, in which an old message arrives at the worst moment --- */
+/* A candidate gets the votes of one election as it begins the next. */
+void raft_deliver_old_votes(struct play *);
+/* A follower gets a copy of an earlier append_entries, and is then the only running node with the later entries. */
+void raft_deliver_old_entries(struct play *);
+
+/* --- raft_marks.c: the marks of the tests that take several steps of the lesson --- */
+extern const struct test_mark raft_elect_marks[], raft_log_marks[], raft_snap_marks[];
 
 #endif

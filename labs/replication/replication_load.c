@@ -6,7 +6,6 @@
 
 #include "kit.h"
 #include "phase.h"
-#include "replication_rules.h"
 #include "scene.h"
 
 enum {

@@ -1,4 +1,3 @@
-#include "replication_rules.h"
 
 #include "carried.h"
 #include "copies.h"

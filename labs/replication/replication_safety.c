@@ -1,13 +1,11 @@
 /* replication_safety.c - the safety properties of each mode. */
 #include "field.h"
-#include "live_check.h"
 #include "op_claims.h"
 #include "replication.h"
 
 #include "copies.h"
 #include "kit.h"
 #include "query.h"
-#include "replication_rules.h"
 #include "scene.h"
 #include "sessions.h"
 

@@ -7,7 +7,6 @@
 #include "parts/boundary_crashes.h"
 #include "parts/torn_save.h"
 #include "phase.h"
-#include "replication_rules.h"
 #include "scene.h"
 #include "stored_data.h"
 

@@ -3,7 +3,7 @@
  * Two things prove that a breaker is not closed: ten failures in a row, and a refusal that has no other reason. It
  * then stays so until a probe succeeds. Each earlier attempt was sent before the breaker opened, or was a probe itself.
  * Either way, the next probe comes at least an open period after it. */
-#include "resilience_calls.h"
+#include "resilience.h"
 
 /* A gateway may ask its breaker first, and then wait before the retry. */
 enum { ASKED_EARLIER_MS = BACKOFF_MS + TOLERANCE_MS, PROBE_GAP_MS = LEAST_OPEN_MS - ASKED_EARLIER_MS };

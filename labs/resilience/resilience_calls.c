@@ -1,6 +1,6 @@
-/* resilience_calls.c - see resilience_calls.h. */
+/* resilience_calls.c - see resilience.h. */
 #include "query.h"
-#include "resilience_calls.h"
+#include "resilience.h"
 
 /* --- reading the trace --- */
 

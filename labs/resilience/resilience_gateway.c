@@ -1,6 +1,6 @@
 /* resilience_gateway.c - the gateway's limits, from both sides: it exceeds none, and refuses nothing without one. */
 #include "phase.h"
-#include "resilience_calls.h"
+#include "resilience.h"
 
 /* --- no limit is exceeded --- */
 

@@ -1,5 +1,5 @@
 /* resilience_timing.c - when the gateway acts: it does not queue a call, end an attempt early, or retry late. */
-#include "resilience_calls.h"
+#include "resilience.h"
 
 #include "wording.h"
 

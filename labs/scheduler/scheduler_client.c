@@ -1,4 +1,4 @@
-#include "scheduler_client.h"
+#include "scheduler.h"
 
 #include "kit.h"
 #include "phase.h"

@@ -1,10 +1,9 @@
 /* Time passes in periods of 70 % of the expiry interval, and machines report only at the end of a period. So a machine
  * has clearly not expired after one period, and clearly has after two. */
-#include "scheduler_expiry.h"
+#include "scheduler.h"
 
 #include "kit.h"
 #include "phase.h"
-#include "scheduler_client.h"
 
 #define EXPIRY_MS 2000
 #define CONFIG_OF(ms) "{\"expiry_ms\":" #ms "}"

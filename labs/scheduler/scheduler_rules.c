@@ -1,4 +1,4 @@
-#include "scheduler_rules.h"
+#include "scheduler.h"
 
 #include "kit.h"
 #include "query.h"

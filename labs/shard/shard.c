@@ -9,7 +9,6 @@
 #include "live_check.h"
 #include "mark.h"
 #include "parts/pictures.h"
-#include "phase.h"
 #include "shard.h"
 
 #include "kit.h"
@@ -70,7 +69,7 @@ static const struct part
 static const struct part growing = { .id = "range", .begin = shard_begin_day, .next = shard_next_growing,
 	.judge = shard_judge_scans },
 	placing = { .id = "directory", .begin = shard_begin_day, .next = shard_next_placing, .judge = shard_judge_placements };
-/* No storm: the workload brings its own faults (shard_faults.h). */
+/* No storm: the workload brings its own faults (shard_faults.c). */
 #define DISTURBED .id = "changes", .title = "each join and leave meets a fault", .phases = shard_change_phases, \
 	.part = &disturbed, .nodes = 5, RING_WITH_SPARE, .swarm = { .min_nodes = 4, .without = SWARM_ALL }, \
 	.day = { .clients = 8, .node = ANY_NODE, .rate = 160, .ms = 1500, .answer_ms = 60 }

@@ -1,11 +1,30 @@
-/* shard.h - what the files of the lab shard share. */
+/* shard.h - what the files of the shard lab share. */
 #ifndef DLAB_SHARD_H
 #define DLAB_SHARD_H
 
+#include "lab.h"
 #include "phase.h"
-#include "shard_faults.h"
 #include "shares.h"
 
+/* --- shard_faults.c: random faults that are aimed at a membership change.
+ *
+ * A change takes a few milliseconds, so a fault that is timed by the clock rarely hits one. These faults begin with
+ * the operator's request, one at a time:
+ *
+ * - Messages to one node are delayed, so that they arrive in a later epoch.
+ * - n1 crashes after it has announced the change to all nodes but one.
+ * - One node receives nothing, so the requests that it forwards take effect but time out. */
+
+struct shard_faults {
+	bool active;     /* a fault is in place */
+	int64_t down_ms; /* how long n1 stays down after its crash */
+};
+
+/* Call this just before a join or leave is sent. The fault ends by itself within half a second. The state is borrowed
+ * until the run's end, and starts as zero. */
+void shard_disturb_change(struct play *, struct shard_faults *);
+
+/* --- what every file of the lab uses --- */
 /* The lesson's rules. */
 enum {
 	RULE_LINEARIZABILITY = 1, RULE_SINGLE_OWNERSHIP = 2, RULE_NO_COPIES = 3, RULE_BALANCE = 4,

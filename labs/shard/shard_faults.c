@@ -1,4 +1,4 @@
-#include "shard_faults.h"
+#include "shard.h"
 
 #include "scene.h"
 

@@ -11,7 +11,7 @@
 #include "parts/elective_pictures.h"
 #include "query.h"
 #include "scene.h"
-#include "sidecar_control.h"
+#include "sidecar.h"
 #include "situation.h"
 #include "swarm.h"
 #include "validation.h"

@@ -1,4 +1,4 @@
-#include "sidecar_attempts.h"
+#include "sidecar.h"
 
 /* --- configurations --- */
 

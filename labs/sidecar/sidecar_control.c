@@ -1,8 +1,7 @@
-#include "sidecar_control.h"
+#include "sidecar.h"
 
 #include "query.h"
 #include "scene.h"
-#include "sidecar_attempts.h"
 #include "swarm.h"
 
 static const char *const policy_names[] = { "round_robin", "weighted", "least_conn", "ring_hash" };

@@ -1,5 +1,5 @@
 /* sidecar_rules.c - checks each attempt of a run: how it ends, and whether the policy allows its host. */
-#include "sidecar_attempts.h"
+#include "sidecar.h"
 
 #include "phase.h"
 #include "scene.h"

@@ -1,8 +1,8 @@
 /* snapshot.c - Chandy-Lamport snapshots of a bank whose money is partly in flight.
  *
  * The fault model is the algorithm's own: channels are reliable and FIFO, with any delay. Nodes may pause. A crash is
- * always followed by a restore on all nodes, so this lab has its own storm. snapshot_bank.h checks the clients'
- * view, and snapshot_cut.h checks each snapshot against the trace. */
+ * always followed by a restore on all nodes, so this lab has its own storm. snapshot_bank.c checks the clients'
+ * view, and snapshot_cut.c checks each snapshot against the trace. */
 #include <stdlib.h>
 
 #include "kit.h"
@@ -12,9 +12,8 @@
 #include "parts/state_reads.h"
 #include "phase.h"
 #include "query.h"
-#include "snapshot_bank.h"
 #include "scene.h"
-#include "snapshot_live.h"
+#include "snapshot.h"
 #include "storm.h"
 #include "swarm.h"
 #include "validation.h"

@@ -1,4 +1,4 @@
-#include "snapshot_bank.h"
+#include "snapshot.h"
 
 #include "field.h"
 #include "kit.h"

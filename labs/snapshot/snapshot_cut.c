@@ -1,4 +1,4 @@
-#include "snapshot_cut.h"
+#include "snapshot.h"
 
 #include "field.h"
 #include "kit.h"

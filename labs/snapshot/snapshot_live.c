@@ -1,9 +1,8 @@
-#include "snapshot_live.h"
+#include "snapshot.h"
 
 #include "field.h"
 #include "query.h"
 #include "scene.h"
-#include "snapshot_bank.h"
 
 struct live_bank {
 	struct epoch epoch;

@@ -1,7 +1,6 @@
-#include "sock_leaks.h"
+#include "sockets.h"
 
 #include "phase.h"
-#include "sockets_rules.h"
 
 enum { CLOSE_MS = 5000 };
 

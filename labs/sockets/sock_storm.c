@@ -1,13 +1,10 @@
 /* sock_storm.c - each guest has a text and a habit. What it has got so far must be the beginning of its own text, and
  * no more than the lines that it has sent; at the end it must be all. */
-#include "sock_storm.h"
+#include "sockets.h"
 
 #include <string.h>
 
-#include "demand.h"
 #include "kit.h"
-#include "sock_leaks.h"
-#include "sockets_rules.h"
 
 enum {
 	GUESTS = 400,

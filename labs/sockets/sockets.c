@@ -8,15 +8,12 @@
  *   R4 No client waits for another, and none can end the node.
  * The node is a black box: what is judged came over a connection, or is its exit status or its number of open files. */
 #include "claims.h"
-#include "demand.h"
 #include "kit.h"
 #include "live_check.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
-#include "sock_leaks.h"
-#include "sock_storm.h"
-#include "sockets_rules.h"
+#include "sockets.h"
 
 #include <errno.h>
 #include <signal.h>

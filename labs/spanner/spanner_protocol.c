@@ -1,10 +1,9 @@
-#include "spanner_protocol.h"
+#include "spanner.h"
 
 #include "claims.h"
 #include "need_field.h"
 #include "phase.h"
 #include "query.h"
-#include "spanner_shard.h"
 #include "wording.h"
 
 #define PAPER "Peng and Dabek: Percolator (2010), section 2.2"

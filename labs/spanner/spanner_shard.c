@@ -1,4 +1,4 @@
-#include "spanner_shard.h"
+#include "spanner.h"
 
 #include "claims.h"
 #include "field.h"

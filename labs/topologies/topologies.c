@@ -1,14 +1,13 @@
 /* topologies.c - routing and broadcast on four overlays: a full mesh, a ring, a binary tree and a gossip graph.
- * topologies_rules.h has the fault model and the properties. */
+ * topologies_rules.c has the fault model and the properties. */
 #include "live_setup.h"
 #include "need_field.h"
 #include "phase.h"
 #include "parts/elective_pictures.h"
-#include "topologies_joins.h"
-#include "topologies_rules.h"
 #include "scene.h"
 #include "storm.h"
 #include "swarm.h"
+#include "topologies.h"
 #include "validation.h"
 
 enum { GOSSIP_MEAN_HOPS = 3, STORM_ROUNDS = 6, STORM_REQUESTS = 6 };

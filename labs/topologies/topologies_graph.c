@@ -1,4 +1,4 @@
-#include "topologies_graph.h"
+#include "topologies.h"
 
 #include "scene.h"
 

@@ -1,11 +1,9 @@
 /* The overlay's shape is the learner's choice, so the checker reads only names, fan-out and arrivals from the trace. */
-#include "topologies_joins.h"
+#include "topologies.h"
 
 #include "field.h"
-#include "kit.h"
 #include "phase.h"
 #include "scene.h"
-#include "topologies_rules.h"
 
 enum { JOIN_MS = 30000, DEADLINE_MS = 10000, QUIET_MS = 1000, POLL_MS = 10, FAN_OUT = 3, VALUES_MAX = 3 * NODES_MAX };
 enum { FIRST_VALUE = 100, LOSS_PERCENT = 30, LOSS_LINGERS_MS = 2000 };

@@ -1,4 +1,4 @@
-#include "topologies_rules.h"
+#include "topologies.h"
 
 #include "need_field.h"
 #include "parts/edge_values.h"

@@ -1,13 +1,10 @@
-#include "late_messages.h"
+#include "two_phase_commit.h"
 
 #include "bank.h"
 #include "claims.h"
 #include "message_fault.h"
-#include "phase.h"
 #include "scene.h"
 #include "situation.h"
-#include "step_timing.h"
-#include "two_phase_rules.h"
 
 enum {
 	COORDINATOR = 0, PAYER = 1, PAYEE = 2, /* the nodes of accounts 0 and 1 */

@@ -1,11 +1,9 @@
-#include "overlapping_transfers.h"
+#include "two_phase_commit.h"
 
 #include "bank.h"
 #include "claims.h"
 #include "field.h"
 #include "scene.h"
-#include "step_timing.h"
-#include "two_phase_rules.h"
 
 enum {
 	COORDINATOR = 0, N3 = 2, PARTICIPANTS = 3, ACCOUNTS = 6, TRANSFERS = ACCOUNTS / 2, OVERDRAFT = 70000,

@@ -2,23 +2,19 @@
  * at their answers (bank.h), and at which nodes had exchanged messages by then. */
 #include "bank.h"
 #include "claims.h"
-#include "late_messages.h"
 #include "live_check.h"
 #include "live_setup.h"
 #include "mark.h"
-#include "overlapping_transfers.h"
 #include "parts/bank_crashes.h"
 #include "parts/pictures.h"
 #include "parts/state_reads.h"
-#include "phase.h"
 #include "query.h"
 #include "round_trip.h"
 #include "stored_data.h"
 #include "suspects.h"
 #include "swarm.h"
-#include "two_phase_rules.h"
+#include "two_phase_commit.h"
 #include "validation.h"
-#include "waiting_requests.h"
 
 /* Their keys are there, and whole numbers; but they must not move money. */
 static void throw_odd(struct play *p, void *arg)

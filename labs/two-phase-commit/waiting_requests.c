@@ -1,11 +1,10 @@
-#include "waiting_requests.h"
+#include "two_phase_commit.h"
 
 #include "bank.h"
 #include "claims.h"
 #include "parts/bank_crashes.h"
 #include "query.h"
 #include "suspects.h"
-#include "two_phase_rules.h"
 
 enum { COORDINATOR = 0, N4 = 3, SLOW_LINK_MS = 50, POLL_MS = 10, CLIENTS = 4 };
 

@@ -11,8 +11,7 @@
 #include "parts/txn_rules.h"
 #include "phase.h"
 #include "swarm.h"
-#include "txn_backlog.h"
-#include "txn_extremes.h"
+#include "txn.h"
 #include "txn_workload.h"
 
 static const struct call calls[] = {
@@ -186,7 +185,7 @@ static const struct part local = { PART("local", "transactions on one node", beg
 #define SNAPSHOT .part = &snapshot, .nodes = 3, LEVEL("snapshot-isolation")
 #define SERIALIZABLE .part = &serializable, .nodes = 3, LEVEL("strict-serializable")
 
-/* For a test that begins with a phase from txn_backlog.h. */
+/* For a test that begins with a phase from txn_backlog.c. */
 #define LONG .limit_ms = 600000
 #define CLIENTS .clients = 6, .node = ANY_NODE
 /* Without faults, transactions overlap only if messages take some time. */

@@ -1,4 +1,4 @@
-#include "txn_extremes.h"
+#include "txn.h"
 
 #include "claims.h"
 #include "kit.h"

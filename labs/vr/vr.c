@@ -1,6 +1,6 @@
 /* vr.c - a key-value store on Viewstamped Replication: normal operation, view change and recovery without a stored log.
  *
- * vr_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
+ * vr_rules.c checks the protocol's rules on every message, so the tests only have to create the situations in
  * which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h).
  *
  * A crash erases a replica's state, so no test has more than a minority down or recovering. */
@@ -20,9 +20,9 @@
 #include "query.h"
 #include "situation.h"
 #include "stored_data.h"
-#include "vr_rules.h"
 #include "storm_clock.h"
 #include "swarm.h"
+#include "vr.h"
 #include "wording.h"
 
 enum { RECOVER_MS = 5000, DISK_BYTES = 256, STORM_MS = 2000, OUTAGE_MS = 10000 };

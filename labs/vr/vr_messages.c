@@ -1,9 +1,8 @@
-#include "vr_messages.h"
+#include "vr.h"
 
 #include "canon.h"
 #include "claims.h"
 #include "field.h"
-#include "vr_rules.h"
 #include "wording.h"
 
 enum { OP_MAX = 100000 }; /* far more than any test has requests */

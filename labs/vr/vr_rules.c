@@ -1,12 +1,11 @@
 /* vr_rules.c - each message is first recorded as evidence, and then checked against the evidence so far. */
-#include "vr_rules.h"
+#include "vr.h"
 
 #include "canon.h"
 #include "claims.h"
 #include "hint_conditions.h"
 #include "kv.h"
 #include "suspects.h"
-#include "vr_messages.h"
 #include "wording.h"
 
 static const struct wording

@@ -1,6 +1,6 @@
 /* zab.c - a key-value store on ZooKeeper's atomic broadcast.
  *
- * zab_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
+ * zab_rules.c checks the protocol's rules on every message, so the tests only have to create the situations in
  * which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
 #include "kit.h"
 #include "kv_benchmark.h"
@@ -20,9 +20,7 @@
 #include "storm.h"
 #include "swarm.h"
 #include "wording.h"
-#include "zab_crashes.h"
-#include "zab_epochs.h"
-#include "zab_rules.h"
+#include "zab.h"
 
 enum { STORM_MS = 1500 };
 

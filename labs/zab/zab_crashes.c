@@ -1,11 +1,9 @@
-#include "zab_crashes.h"
+#include "zab.h"
 
 #include "kit.h"
 #include "kv.h"
 #include "parts/boundary_crashes.h"
 #include "parts/write_crash.h"
-#include "zab_epochs.h"
-#include "zab_rules.h"
 
 enum { SWEPT_NODE = 0, SWEPT_KEY = 252 }; /* no other client uses the key */
 

@@ -1,4 +1,4 @@
-#include "zab_epochs.h"
+#include "zab.h"
 
 #include "claims.h"
 #include "kit.h"
@@ -10,7 +10,6 @@
 #include "swarm.h"
 #include "weather.h"
 #include "wording.h"
-#include "zab_rules.h"
 
 /* --- election --- */
 

@@ -1,5 +1,5 @@
 /* zab_rules.c - each message is first recorded as evidence, and then checked against the evidence so far. */
-#include "zab_rules.h"
+#include "zab.h"
 
 #include "calls.h"
 #include "canon.h"

@@ -1,11 +1,11 @@
-/* The rules of Paxos (labs/paxos/paxos_rules.h) on short traces of three nodes: what they must allow, above all. */
+/* The rules of Paxos (labs/paxos/paxos_rules.c) on short traces of three nodes: what they must allow, above all. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 
-#include "../../labs/paxos/paxos_rules.h"
+#include "../../labs/paxos/paxos.h"
 #include "teller.h"
 
 #include <cmocka.h>
