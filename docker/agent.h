@@ -67,7 +67,6 @@ struct agent {
 	int64_t log_due_ns;       /* when to report the node's unfinished line of stderr; 0: there is none */
 	int64_t knock_ns;         /* when to try whether it does; 0: not */
 	uint64_t silent_bytes;    /* since its last whole line */
-	bool wants_at_ms;         /* its SDK is from 0.1.0, and reads the time from each line */
 	struct node_clock clock;  /* survives restarts */
 	bool unfit;               /* said so */
 	struct held *held;        /* owned */

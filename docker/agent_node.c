@@ -91,7 +91,6 @@ void node_go(struct agent *a)
 		return;
 	a->phase = AGENT_INIT;
 	a->unfit = false;
-	a->wants_at_ms = strstr(buf_cstr(&a->init), "\"at_ms\":") != NULL;
 	a->silent_bytes = 0;
 	report_line(&a->report, "up", SLICE_NONE);
 	if (a->serve_port)
@@ -247,11 +246,6 @@ static void hold(struct agent *a, int src, uint64_t k, struct slice body)
 	a->held[a->held_n++] = (struct held){ .src = src, .k = k, .body = copy, .n = body.n };
 }
 
-static int64_t line_time_ms(const struct agent *a)
-{
-	return a->wants_at_ms && !a->clock.is_faulty ? (clock_ns() - a->began_ns) / NS_PER_MS : AT_MS_NONE;
-}
-
 static void give_timer(struct agent *a, struct slice name)
 {
 	struct buf body = BUF_EMPTY;
@@ -259,7 +253,7 @@ static void give_timer(struct agent *a, struct slice name)
 	buf_json_string(&body, name);
 	buf_str(&body, "}");
 	envelope_write(&a->line, ++a->sent * NODES_MAX + (uint64_t)a->me, SLICE("dlab"), slice_of(lane_name(&a->lanes, a->me)),
-		line_time_ms(a), buf_as_slice(&body));
+		AT_MS_NONE, buf_as_slice(&body));
 	buf_done(&body);
 	report_line(&a->report, "timer", name);
 }
@@ -277,7 +271,7 @@ void node_deliver(struct agent *a, int src, uint64_t k, struct slice body)
 		give_timer(a, body);
 	} else {
 		envelope_write(&a->line, k * NODES_MAX + (uint64_t)src, slice_of(lane_name(&a->lanes, src)),
-			slice_of(lane_name(&a->lanes, a->me)), line_time_ms(a), body);
+			slice_of(lane_name(&a->lanes, a->me)), AT_MS_NONE, body);
 		report_text(&a->report, "got", "%d %llu", src, (unsigned long long)k);
 	}
 	node_give(a, &a->line);

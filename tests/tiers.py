@@ -155,7 +155,6 @@ def commit():
         yield from map(script, scripts_in(folder))
     yield script("sdk/run.py", "--more")
     yield script("sdk/languages.py")
-    yield script("compat/test_first_labs.py")
     yield script("arm64/first_steps.py")
     yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
                  "Python.test_a_launcher", "OtherRuns.test_a_forwarded_request_keeps_its_src",

@@ -20,7 +20,6 @@
 #include "connections.h"
 #include "fault_support.h"
 #include "guard.h"
-#include "held_prints.h"
 #include "listening_ports.h"
 #include "machine_delay.h"
 #include "move_texts.h"
@@ -584,8 +583,6 @@ static bool proc_last_log(struct fabric *f, struct event *event)
 			read_out(f, i);
 		if (f->node[i].child.pid && f->node[i].child.err >= 0)
 			take_logs(f, i, true);
-		if (f->cluster.kind == CLUSTER_LINES)
-			held_prints_take(&f->router, f->now, i, &f->node[i].child);
 	}
 	f->logs_drained = true;
 	return router_last_log(&f->router, f->now, event);

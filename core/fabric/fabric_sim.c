@@ -24,7 +24,6 @@
 #include "child.h"
 #include "fabric_sim.h"
 #include "guard.h"
-#include "held_prints.h"
 #include "launcher.h"
 #include "move_texts.h"
 #include "profile.h"
@@ -246,8 +245,6 @@ static void stuck(struct fabric *f, int node, const struct step *s)
 	f->hung = true;
 	if (f->cluster.probe)
 		stack_probe_interrupt(&f->router, f->now, node, &f->child[node]);
-	else if (!f->init_pending[node])
-		held_prints_take(&f->router, f->now, node, &f->child[node]);
 	sim_end_node(f, node, why);
 }
 
@@ -710,10 +707,8 @@ static bool sim_last_log(struct fabric *f, struct event *event)
 	if (router_last_log(&f->router, f->now, event))
 		return true;
 	for (int i = 0; i < f->cluster.lanes->nodes && !f->logs_drained; i++)
-		if (f->child[i].pid) {
+		if (f->child[i].pid)
 			sim_take_log(f, i, true);
-			held_prints_take(&f->router, f->now, i, &f->child[i]);
-		}
 	f->logs_drained = true;
 	return router_last_log(&f->router, f->now, event);
 }

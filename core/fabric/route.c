@@ -9,10 +9,8 @@
 
 #include "byzantine_mark.h"
 #include "interceptor.h"
-#include "legacy_init.h"
 #include "log_text.h"
 #include "move_texts.h"
-#include "sdk_version.h"
 #include "show.h"
 #include "stack_probe.h"
 #include "vtime.h"
@@ -25,7 +23,6 @@ enum { BAD_TEXT_MAX = 300, LOG_KEPT_BYTES = 32 << 10 };
 void router_init(struct router *r, const struct cluster *c, bool lockstep, bool live)
 {
 	*r = (struct router){ .cluster = c, .lockstep = lockstep, .live = live };
-	r->protocol = node_protocol(c->cwd, c->argv);
 	r->link = link_new(c->lanes, &c->network, rng_derive(c->seed, 1));
 }
 
@@ -208,14 +205,14 @@ static struct slice init_body(struct router *r, int node)
 /* Where the clock is the machine's, a node reads it by itself, and lines are Maelstrom's. */
 static int64_t told_ms(const struct router *r, int64_t now, int node)
 {
-	return (r->lockstep && !r->node[node].keeps_time) || r->protocol == 1 ? now / NS_PER_MS : AT_MS_NONE;
+	return r->lockstep && !r->node[node].keeps_time ? now / NS_PER_MS : AT_MS_NONE;
 }
 
 /* A node in virtual time reads its faulty clock by itself, and on docker the agent adds the time. */
 static void stamp_line(struct router *r, int64_t now, int node)
 {
 	const struct route_node *n = &r->node[node];
-	if (!r->remote && (!n->keeps_time || r->protocol == 1))
+	if (!r->remote && !n->keeps_time)
 		node_clock_stamp(&n->clock, now, r->live ? machine_wall_ns() : VTIME_EPOCH_S * NS_PER_S + now, &r->line);
 }
 
@@ -256,7 +253,6 @@ struct slice router_start(struct router *r, int64_t now, int node)
 	assert(n->phase == NODE_DOWN);
 	n->phase = NODE_INIT;
 	n->paused = false;
-	uint64_t seed = router_next_seed(r, node);
 	n->incarnation++;
 	n->bad = n->logs = 0;
 	n->log_bytes = n->log_tail.n = 0;
@@ -269,10 +265,7 @@ struct slice router_start(struct router *r, int64_t now, int node)
 	int client = lane_client(r->cluster->lanes, 0);
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_CALL, .src = (int16_t)client, .dst = (int16_t)node,
 		.msg = ++r->messages, .arg = -1, .text = body, .type = type_of(r, SLICE("init")) };
-	if (r->protocol == 1)
-		body = legacy_init(r, node, seed, body);
-	int64_t at_ms = r->protocol == 1 ? now / NS_PER_MS : AT_MS_NONE;
-	return make_line(r, now, at_ms, r->messages, lane_slice(r, client), node, body);
+	return make_line(r, now, AT_MS_NONE, r->messages, lane_slice(r, client), node, body);
 }
 
 static void drop(struct router *r, int64_t now, const struct link_item *item, enum drop why)

@@ -58,7 +58,6 @@ struct router {
 	struct route_node node[NODES_MAX];
 	uint64_t messages;             /* numbers given so far */
 	struct buf line;               /* the line under construction */
-	int protocol;                  /* the version that the nodes expect (sdk_version.h) */
 	bool lockstep;
 	bool live;                     /* wall clock: a paused process buffers by itself, nothing is held */
 	/* Somebody else carries messages between nodes, and keeps the nodes' timers (docker's agents): */

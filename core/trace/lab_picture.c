@@ -91,14 +91,6 @@ static bool is_subject(const struct observation *o, int table, const char *name)
 	return o->subject[table] && strcmp(o->subject[table], name) == 0;
 }
 
-bool picture_cited(const struct observation *o, const char *word)
-{
-	for (int table = 0; table < CHART_TABLES; table++)
-		if (is_subject(o, table, word))
-			return true;
-	return false;
-}
-
 static uint64_t key_of(const char *name)
 {
 	return hash_bytes(1, name, strlen(name));
@@ -157,11 +149,6 @@ void picture_put_amount(const struct observation *o, struct chart_column *c, uin
 	c->has_amounts = true;
 	if (o->node < c->cells)
 		c->cell[o->node].amount = amount;
-}
-
-void picture_put_among(const struct observation *o, struct chart_column *c, int row, int look, const char *text)
-{
-	picture_put(o, c, row, look, text);
 }
 
 void picture_put_set(const struct observation *o, int table, struct slice list, const char *present, const char *absent)

@@ -25,7 +25,6 @@ struct observation {
 	bool evidence;         /* the event is one of a failure's claims */
 	bool is_wrong;         /* that claim breaks the rule */
 	const char *subject[CHART_TABLES]; /* the name of the failure's column in each table; or NULL */
-	const char *verdict;   /* always ""; for labs of earlier releases */
 };
 
 typedef void picture_handler(const struct observation *);
@@ -61,8 +60,7 @@ struct lab_picture {
 	picture_handler *send, *receive;  /* to and from a node or a service */
 	picture_handler *report;          /* `state` and `apply` */
 	picture_handler *line;            /* a start; a log line or a step on a socket, in event->text */
-	bool (*omits)(const struct observation *);      /* a message that TIMELINE_MESSAGES draws only as evidence */
-	bool (*is_context)(const struct observation *); /* never called; for labs of earlier releases */
+	bool (*omits)(const struct observation *); /* a message that TIMELINE_MESSAGES draws only as evidence */
 };
 
 /* For labs without a description: each node's latest reports and replies. */
@@ -81,8 +79,6 @@ static inline uint32_t observed_ms(const struct observation *o)
 	return (uint32_t)(((uint64_t)o->event->t_ns + NS_PER_MS / 2) / NS_PER_MS);
 }
 
-/* True if this is the name of the failure's subject, and a table can show that. */
-bool picture_cited(const struct observation *, const char *word);
 /* As chart_value; "" if it is missing. */
 struct chart_text picture_field(struct slice object, const char *key);
 /* False unless it is an integer within 2^53, so that sums of a few cannot overflow. */
@@ -108,8 +104,6 @@ int picture_row(const struct observation *, int table, const char *name);
 void picture_put(const struct observation *, struct chart_column *, int row, int look, const char *text);
 /* A cell of the event's node, which is drawn as a bar. A failure's limit is drawn across the bars. */
 void picture_put_amount(const struct observation *, struct chart_column *, uint32_t amount, const char *text);
-/* As picture_put, for labs of earlier releases. */
-void picture_put_among(const struct observation *, struct chart_column *, int row, int look, const char *text);
 /* The node has listed all that it has. Each element is a column, and its cell says `present` or `absent`. */
 void picture_put_set(const struct observation *, int table, struct slice list, const char *present, const char *absent);
 

@@ -315,7 +315,7 @@ void observer_apply(struct observer *v, const struct lanes *lanes, const struct 
 	if (e->src < 0 || e->src >= lanes_count(lanes) || e->dst < 0 || e->dst >= lanes_count(lanes))
 		return;
 	struct observation o = { .chart = &v->chart, .memory = v->memory, .lanes = lanes, .event = e, .node = e->src,
-		.peer = e->dst, .body = SLICE("{}"), .type = SLICE(""), .request = SLICE("{}"), .verdict = "" };
+		.peer = e->dst, .body = SLICE("{}"), .type = SLICE(""), .request = SLICE("{}") };
 	for (int t = 0; t < CHART_TABLES; t++)
 		o.subject[t] = observed_failure_column(&v->failure, v->picture->table[t].columns);
 	for (int i = 0; i < OBSERVER_EVIDENCE && v->failure.evidence[i]; i++) {

@@ -141,7 +141,7 @@ static void stamp_local(struct trace *t, struct event *e, int lane)
 {
 	struct lane_clock *c = &t->clock[lane];
 	c->tick++;
-	if (!e->cause && e->kind != EVENT_START && !(e->kind == EVENT_LOG && e->arg < 0)) /* held_prints.h */
+	if (!e->cause && e->kind != EVENT_START && !(e->kind == EVENT_LOG && e->arg < 0)) /* stored runs have such logs */
 		e->cause = c->told;
 	clock_of(e, c);
 }

@@ -140,7 +140,7 @@ class Storms(LearnerTest):
 
     def test_only_dlab_test_runs_all_storms(self):
         self.assertIn("50 of 50 seeds", self.says("watch echo -t storm"))
-        self.assertEqual((self.storm()["being_checked"], self.storm()["passed"]), (False, True))
+        self.assertTrue(self.storm()["passed"])
         self.assertIn("500 of 500 seeds", self.says("test echo -t storm"))
 
     def test_the_full_run_finds_a_late_failure_which_then_comes_first(self):
@@ -183,7 +183,7 @@ class Storms(LearnerTest):
 class Upgrade(WorkspaceTest):
     def test_a_lab_that_0_7_0_was_checking_counts_as_passed(self):
         def results(labs):
-            return {(lab["id"], test["id"]): [test[key] for key in ("passed", "being_checked", "attempts")]
+            return {(lab["id"], test["id"]): [test[key] for key in ("passed", "attempts")]
                     for lab in labs for test in lab["tests"] if test["last_verdict"]}
         self.unpack("6ac07510-checking")
         before = results(json.loads((self.work / "list.json").read_text())["labs"])

@@ -117,7 +117,6 @@ static json_t *test_json(struct view *v, const struct lab *lab, const struct tes
 	int tried = row_of(v, lab, t, &row);
 	json_object_set_new(j, "passed", json_boolean(row.passes > 0));
 	json_object_set_new(j, "incomplete", json_boolean(row.incomplete));
-	json_object_set_new(j, "being_checked", json_false()); /* for programs written against 0.7.0 */
 	json_object_set_new(j, "safety_violation", json_boolean(row.violated));
 	json_object_set_new(j, "attempts", json_integer(row.attempts));
 	json_object_set_new(j, "last_verdict", tried ? json_string(row.last_verdict) : json_null());

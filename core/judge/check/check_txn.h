@@ -93,10 +93,7 @@ struct txn_anomaly {
 	/* A cycle: each edge begins where the one before ends. */
 	const struct txn_edge *edges;
 	size_t edges_n;
-	union {
-		int order;   /* enum txn_order: the order that the cycle needs */
-		int ordered; /* its former name, which labs may use: nonzero if the cycle needs any */
-	};
+	int order; /* enum txn_order: the order that the cycle needs */
 };
 
 #endif

@@ -312,7 +312,7 @@ void play_loss(struct play *, uint32_t percent);       /* all links */
 void play_duplicate(struct play *, uint32_t percent);
 void play_reorder(struct play *, uint32_t percent);
 void play_latency(struct play *, lane_set from, lane_set to, int64_t mean_ms, int64_t jitter_ms, enum fault_dist);
-/* A table of cuts in the order of time, of which each replaces the one before. Starts them and returns. */
+/* Each cut replaces the one before. */
 enum cut_kind {
 	CUT_NOTHING, /* heals */
 	CUT_HALVES, CUT_RING,
@@ -320,8 +320,6 @@ enum cut_kind {
 	CUT_ALL_NODES, CUT_ALL_AND_SERVICES /* everybody is alone; with services or without */
 };
 void play_cut(struct play *, enum cut_kind);
-struct cut_step { int64_t ms; enum cut_kind kind; };
-void play_cuts(struct play *, const struct cut_step *, size_t n);
 /* Every link as the test's network says; cuts, loss, delay are gone. Nodes stay as they are. */
 void play_heal(struct play *);
 void play_kill(struct play *, int node);               /* SIGKILL */

@@ -6,9 +6,6 @@
 
 #include "bft.h"
 
-/* Added to a row of `storm` that has no phases. */
-#define BFT_BACKLOG .play = bft_play_backlog, .limit_ms = 900000
-
 /* The phases of `storm`, and those of its variant with a backlog. `miss` calls bft_play_missed_request. */
 #define BFT_STORM_PHASES(miss) .phases = PHASES(BFT_FAULTS(NULL, miss))
 #define BFT_BACKLOG_PHASES(miss) .limit_ms = 900000, .phases = PHASES(BFT_FAULTS(bft_has_no_backlog, miss), \

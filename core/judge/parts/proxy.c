@@ -50,11 +50,6 @@ struct proxied_call *proxy_call_in(struct play *p, struct slice body)
 	return history_at(play_history(p), (size_t)(id - FIRST_ID))->data;
 }
 
-int64_t proxy_int(const struct play *p, const struct event *e, const char *key)
-{
-	return field_int_or(trace_body(play_trace(p), e), key, -1);
-}
-
 const struct proxied_call *proxy_watch(struct play *p, const struct event *e)
 {
 	if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst))
@@ -234,16 +229,6 @@ void need_many_under(struct play *p, int lesson_rule, const char *what, int coun
 	const char *hint)
 {
 	need_many_calls(p, lesson_rule, NULL, what, count, least, rule, hint);
-}
-
-void need_few(struct play *p, const char *what, int count, int most, const char *rule, const char *hint)
-{
-	need_few_under(p, 0, what, count, most, rule, hint);
-}
-
-void need_many(struct play *p, const char *what, int count, int least, const char *rule, const char *hint)
-{
-	need_many_under(p, 0, what, count, least, rule, hint);
 }
 
 void need_honest_success(struct play *p, const struct op *op)

@@ -41,9 +41,6 @@ const struct proxied_call *proxied(const struct op *);
 /* The call whose id is in the body of a work or work_ok; or NULL. */
 struct proxied_call *proxy_call_in(struct play *, struct slice body);
 
-/* An integer field of the message that the event is about; or -1. For labs of earlier releases. */
-int64_t proxy_int(const struct play *, const struct event *, const char *key);
-
 /* The position of the test's part in the lesson, from 0. A scenario test without a named part gets 0. */
 int lesson_part(const struct play *);
 
@@ -69,9 +66,6 @@ size_t proxy_mark(const struct play *);
 /* The attempts at one backend, or at ANY_NODE. */
 int attempts_since(const struct play *, size_t mark, int backend);
 int successes_since(const struct play *, size_t mark);
-/* Report a count, and fail if it is beyond the bound. */
-void need_few(struct play *, const char *what, int count, int most, const char *rule, const char *hint);
-void need_many(struct play *, const char *what, int count, int least, const char *rule, const char *hint);
 /* A call succeeds only if a backend has run it. */
 void need_honest_success(struct play *, const struct op *);
 /* Waits for a reply, which must be such a success, or error 11 or 13. */

@@ -180,7 +180,6 @@ int raft_leader(const struct raft *, const struct play *);
 /* "n1 is candidate in term 9, was candidate in 7 of the terms 1 to 9, and never leader" */
 const char *raft_story(struct play *, const struct raft *, int node);
 
-#define RAFT_CANNOT_TEAR "file writes cannot be watched here"
 /* Whether this fabric can tear a step. If so, it is ready to from now on. If not, that is reported as skipped. */
 bool raft_can_tear(struct play *);
 /* Crashes the node after the first file write of its last step, loses what it sent, restarts it and heals the

@@ -45,8 +45,6 @@ void need_keys(struct play *, const struct op *);
 /* After a day with odd messages: n1 is asked each of the lab's requests without a key, or with an odd one, and answers
  * error 12. */
 void need_odd_refused(struct play *);
-/* Why an operation has no answer at `until`, after "; ", with up to four events. The diagnosis says the same. */
-const char *say_waits(struct play *, const struct op *, uint64_t until, uint64_t evidence[4]);
 
 /* --- costs: a figure and its bound; most 0: it only informs (answers.c) --- */
 void need_at_most(struct play *, const char *what, double value, double most, const char *unit, const char *hint);

@@ -3,12 +3,6 @@
 #include "canon.h"
 #include "play.h"
 
-bool play_can_inject(const struct play *p)
-{
-	(void)p;
-	return true;
-}
-
 bool event_is_injection(const struct event *e) { return event_is_note(e, NOTE_INJECTION); }
 
 void play_mute(struct play *p, lane_set nodes)

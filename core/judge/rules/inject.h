@@ -13,8 +13,6 @@ struct injection {
 	bool is_required;               /* `dlab shrink` may not leave it out */
 };
 
-/* Deprecated: true on every fabric. */
-bool play_can_inject(const struct play *);
 /* Drops all that these nodes send to the others, until play_heal. `dlab shrink` keeps this fault. */
 void play_mute(struct play *, lane_set nodes);
 /* Pauses these nodes for the rest of the run. `dlab shrink` keeps this fault. */

@@ -32,7 +32,4 @@ void need_versions(struct play *, const struct versions *, enum sight promised);
 /* The answers to `own` that are final show the same for each key. */
 void need_equal(struct play *, const struct versions *);
 
-/* For labs of release 0.9.0, which put it in op->extra. It has no effect: the checker finds repeated values itself. */
-enum { VERSION_REPEATED = -1 };
-
 #endif

@@ -53,8 +53,6 @@ typedef bool (*fault_filter)(struct play *);
 const struct interceptor *byzantine_begin(struct play *, struct traitors *, fault_filter is_left_out);
 /* A candidate if the node of this event had received a forged message; a strong one if it was handling that. */
 struct advice byzantine_advice(struct play *, uint64_t seq);
-/* Deprecated: play_fail offers byzantine_advice itself. The finding's hint, with that advice for its first event. */
-const char *byzantine_hint(struct play *, const struct finding *);
 /* This message has a signature that a mutation has made invalid. False for NULL. */
 bool byzantine_is_forged(const struct event *sent);
 

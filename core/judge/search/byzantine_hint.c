@@ -42,13 +42,3 @@ struct advice byzantine_advice(struct play *p, uint64_t seq)
 			play_node_name(p, sent->src)),
 		.question = play_text(p, "Does it verify every signature in a %s?", type) };
 }
-
-const char *byzantine_hint(struct play *p, const struct finding *f)
-{
-	struct advice forgery = byzantine_advice(p, f->evidence[0]);
-	if (!forgery.text)
-		return f->hint;
-	bool has_own = f->hint && *f->hint;
-	return play_text(p, "%s. %s%s%s", forgery.text, forgery.question, has_own ? " If so, " : "",
-		has_own ? f->hint : "");
-}

@@ -70,14 +70,6 @@ static const char *advise_stall(struct slip_search *s)
 	return s->found.text;
 }
 
-const char *say_waits(struct play *p, const struct op *op, uint64_t until, uint64_t evidence[4])
-{
-	struct advice why = stall_explain(&(struct stall){ .trace = p->trace, .arena = &p->arena, .cited = &op->call_seq,
-		.cited_n = 1, .until = until, .t_ns = trace_at(p->trace, until)->t_ns });
-	memcpy(evidence, why.events, 4 * sizeof *evidence);
-	return why.text ? play_text(p, "; %s", why.text) : "";
-}
-
 enum failure_class { OF_SAFETY = 1, OF_PROGRESS = 2, OF_BUDGET = 4, OF_FLOOD = 8, OF_COST = 12, OF_OTHER = 16 };
 enum { OF_ANY = 31 };
 

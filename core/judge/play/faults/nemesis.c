@@ -304,20 +304,6 @@ void play_cut(struct play *p, enum cut_kind kind)
 	play_partition(p, &part);
 }
 
-static void cut_now(struct play *p, void *step)
-{
-	play_cut(p, ((const struct cut_step *)step)->kind);
-}
-
-void play_cuts(struct play *p, const struct cut_step *steps, size_t n)
-{
-	for (size_t i = 0; i < n; i++) {
-		struct cut_step *step = arena_alloc(&p->arena, sizeof *step);
-		*step = steps[i];
-		play_at(p, step->ms, cut_now, step);
-	}
-}
-
 /* --- a seeded schedule --- */
 
 struct nemesis_run {
