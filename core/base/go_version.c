@@ -1,9 +1,9 @@
 #include "go_version.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "files.h"
+#include "subprocess.h"
 
 enum { OLDEST_SUPPORTED = 19, MODULE_BYTES_MAX = 1 << 20 };
 
@@ -21,11 +21,9 @@ int go_version_in(const char *output)
 int go_version_installed(void)
 {
 	char line[128];
-	FILE *go = popen("cd / && go version 2>/dev/null", "re"); /* outside the module, which could select a toolchain */
-	int version = go && fgets(line, sizeof line, go) ? go_version_in(line) : 0;
-	if (go)
-		pclose(go);
-	return version;
+	/* Outside the module, which could select a toolchain. */
+	shell_first_line("cd / && go version 2>/dev/null", line, sizeof line);
+	return go_version_in(line);
 }
 
 int go_version_of_module(const char *folder)

@@ -13,6 +13,7 @@
 #include "format_version.h"
 #include "go_version.h"
 #include "sdk_version.h"
+#include "subprocess.h"
 
 enum { LAB_NAME_MAX = 60 };
 
@@ -278,15 +279,6 @@ char **workspace_command(const struct workspace *w, const char *lab, struct err 
 	return NULL;
 }
 
-static int wait_for(pid_t pid)
-{
-	int status;
-	while (waitpid(pid, &status, 0) < 0)
-		if (errno != EINTR)
-			return -1;
-	return status;
-}
-
 static char *look_in_path(const char *name)
 {
 	const char *path = getenv("PATH");
@@ -327,7 +319,7 @@ int command_run(const void *none, const char *root, char *const *argv, struct er
 	posix_spawn_file_actions_destroy(&actions);
 	if (rc == ENOENT && !strchr(argv[0], '/') && !is_in_path(argv[0]))
 		return refuse_missing_program(argv[0], e);
-	return rc == 0 ? wait_for(pid) : err_set(e, "cannot start %s: %s", argv[0], strerror(rc));
+	return rc == 0 ? subprocess_wait(pid) : err_set(e, "cannot start %s: %s", argv[0], strerror(rc));
 }
 
 int command_do(char *const *argv, const char *folder, struct err *e)

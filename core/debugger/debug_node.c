@@ -15,6 +15,7 @@
 #include "debug_signals.h"
 #include "files.h"
 #include "proto.h"
+#include "subprocess.h"
 #include "text.h"
 
 enum { POLL_MS = 20, LOG_TAIL_BYTES = 2000, IDLE_POLLS = 2, IDLE_WAIT_S = 10, EXIT_NO_PROGRAM = 127 };
@@ -77,11 +78,10 @@ void debug_node_close(struct debug_node *d)
 
 /* --- the node --- */
 
-static void prepare_exec(int signal_at_our_death)
+static pid_t fork_for_exec(int death_signal)
 {
-	prctl(PR_SET_PDEATHSIG, signal_at_our_death);
-	signal(SIGPIPE, SIG_DFL);
-	signal(SIGXFSZ, SIG_DFL);
+	return subprocess_fork(&(struct subprocess){ .death_signal = death_signal,
+		.default_signals = SIGNAL_BIT(SIGPIPE) | SIGNAL_BIT(SIGXFSZ) });
 }
 
 /* For child_spec.start. pdb reads the terminal, so its node stays in the foreground process group. */
@@ -89,7 +89,7 @@ static int fork_node(const void *ctx, const struct child_spec *spec, const int f
 	struct err *e)
 {
 	const struct debug_node *d = ctx;
-	pid_t parent = getpid(), pid = fork();
+	pid_t parent = getpid(), pid = fork_for_exec(SIGKILL);
 	if (pid < 0)
 		return err_errno(e, "cannot start the node");
 	if (pid > 0) {
@@ -98,7 +98,6 @@ static int fork_node(const void *ctx, const struct child_spec *spec, const int f
 		child->sweep = -1;
 		return 0;
 	}
-	prepare_exec(SIGKILL);
 	/* With Yama, as on Ubuntu, only an ancestor may attach unless the process names another. This survives exec. */
 	if (!has_launcher(d))
 		prctl(PR_SET_PTRACER, d->spec.external ? PR_SET_PTRACER_ANY : (unsigned long)parent);
@@ -283,7 +282,6 @@ static void exec_debugger(const struct debug_node *d, const char *script)
 	char pid[24];
 	snprintf(pid, sizeof pid, "%ld", (long)d->child.pid);
 	setenv("DLAB_DEBUG_PID", pid, 1);
-	prepare_exec(SIGTERM);
 	if (d->spec.is_rust) {
 		execlp("rust-gdb", "rust-gdb", "-q", "-x", script, d->spec.argv[0], (char *)NULL);
 		fputs("Plain gdb shows Rust's strings and collections as raw pointers. To see their\n"
@@ -304,7 +302,7 @@ static int start_debugger(struct debug_node *d, struct err *e)
 		write_delve_init(&d->spec, e);
 	if (!script)
 		return -1;
-	pid_t pid = fork();
+	pid_t pid = fork_for_exec(SIGTERM);
 	if (pid == 0)
 		exec_debugger(d, script);
 	free(script);
@@ -314,11 +312,9 @@ static int start_debugger(struct debug_node *d, struct err *e)
 
 static int start_jdb_driver(struct debug_node *d, struct err *e)
 {
-	pid_t pid = fork();
-	if (pid == 0) {
-		prepare_exec(SIGTERM);
+	pid_t pid = fork_for_exec(SIGTERM);
+	if (pid == 0)
 		jdb_drive(&d->spec);
-	}
 	d->debugger = pid > 0 ? pid : 0;
 	return pid > 0 ? 0 : err_errno(e, "cannot start the debugger");
 }

@@ -4,14 +4,14 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "child.h"
 #include "guard.h"
+#include "subprocess.h"
 
-enum { NOT_FOUND_STATUS = 127, REASON_MAX = 700 };
+enum { REASON_MAX = 700 };
 
 /* --- starting --- */
 
@@ -24,28 +24,23 @@ static int memory_file(struct slice text)
 	return -1;
 }
 
-static _Noreturn void exec_compose(const struct compose_cli *cli, const struct compose_command *c, const int fds[3])
+static pid_t start_compose(const struct compose_cli *cli, const struct compose_command *c, const int fds[3])
 {
-	char **argv = xcalloc(json_array_size(c->words) + 3, sizeof *argv);
+	const char **argv = xcalloc(json_array_size(c->words) + 3, sizeof *argv);
 	size_t n = 0;
-	argv[n++] = xstrdup(cli->is_plugin ? "docker" : "docker-compose");
+	argv[n++] = cli->is_plugin ? "docker" : "docker-compose";
 	if (cli->is_plugin)
-		argv[n++] = xstrdup("compose");
+		argv[n++] = "compose";
 	for (size_t i = 0; i < json_array_size(c->words); i++)
-		argv[n++] = xstrdup(json_string_value(json_array_get(c->words, i)));
-	sigset_t none;
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-	signal(SIGPIPE, SIG_DFL);
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	if (c->guard) /* dlab handles Ctrl-C, and then ends the whole group */
-		setsid();
-	setenv("DOCKER_HOST", cli->host, 1);
-	unsetenv("DOCKER_CONTEXT");
-	for (int fd = 0; fd < 3; fd++)
-		dup2(fds[fd], fd);
-	execvp(argv[0], argv);
-	_exit(NOT_FOUND_STATUS);
+		argv[n++] = json_string_value(json_array_get(c->words, i));
+	char *host = xasprintf("DOCKER_HOST=%s", cli->host);
+	pid_t pid = subprocess_start(&(struct subprocess){ .argv = argv, .in = fds[0], .out = fds[1], .err = fds[2],
+		.variables = (const char *[]){ host, "DOCKER_CONTEXT", NULL },
+		.own_session = c->guard != NULL, /* dlab handles Ctrl-C, and then ends the whole group */
+		.death_signal = SIGTERM, .default_signals = SIGNAL_BIT(SIGPIPE) });
+	free(host);
+	free(argv);
+	return pid;
 }
 
 int compose_spawn(struct compose_process *p, const struct compose_cli *cli, struct compose_command c, struct err *e)
@@ -54,9 +49,7 @@ int compose_spawn(struct compose_process *p, const struct compose_cli *cli, stru
 	*p = (struct compose_process){ .out = memory_file(SLICE_NONE), .err = memory_file(SLICE_NONE),
 		.leads_group = c.guard != NULL };
 	const int kept[] = { in, p->out, p->err }, shown[] = { in, STDERR_FILENO, STDERR_FILENO };
-	pid_t pid = in < 0 || p->out < 0 || p->err < 0 ? -1 : fork();
-	if (pid == 0)
-		exec_compose(cli, &c, c.shows_progress ? shown : kept);
+	pid_t pid = in < 0 || p->out < 0 || p->err < 0 ? -1 : start_compose(cli, &c, c.shows_progress ? shown : kept);
 	int rc = pid < 0 ? err_errno(e, "cannot start Docker Compose") : 0;
 	p->pid = pid < 0 ? 0 : pid;
 	if (p->pid && c.guard)

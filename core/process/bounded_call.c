@@ -9,10 +9,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+
+#include "subprocess.h"
 
 enum { CHECK_MS = 100 };
 
@@ -39,13 +40,12 @@ static void close_files_except(int kept)
 }
 
 /* The first byte tells the parent that the files are closed. */
-static _Noreturn void answer_and_exit(const struct bounded_call *call, int fd, pid_t parent)
+static _Noreturn void answer_and_exit(const struct bounded_call *call, int fd)
 {
 	struct buf answer = BUF_EMPTY;
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (call->closes_files)
 		close_files_except(fd);
-	FILE *to = getppid() == parent ? fdopen(fd, "w") : NULL;
+	FILE *to = fdopen(fd, "w");
 	if (!to || write(fd, "", 1) != 1)
 		_exit(EXIT_FAILURE);
 	call->function(call->ctx, &answer);
@@ -104,16 +104,14 @@ bool bounded_call_wait(struct running_call *r, int ms, struct buf *answer)
 
 static int reap(pid_t pid, bool has_stalled, struct err *e)
 {
-	int status = 0;
 	if (has_stalled)
 		kill(pid, SIGKILL);
-	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-		;
+	int status = subprocess_wait(pid);
 	if (has_stalled)
 		return err_set(e, "made no progress, and was stopped");
 	if (WIFSIGNALED(status))
 		return err_set(e, "was killed by signal %d (%s)", WTERMSIG(status), strsignal(WTERMSIG(status)));
-	return status == 0 ? 0 : err_set(e, "exited with status %d", WEXITSTATUS(status));
+	return status <= 0 ? 0 : err_set(e, "exited with status %d", WEXITSTATUS(status));
 }
 
 static int fork_call(struct running_call *r, struct err *e)
@@ -122,13 +120,12 @@ static int fork_call(struct running_call *r, struct err *e)
 	if (pipe2(fd, O_CLOEXEC) != 0)
 		return err_errno(e, "could not start");
 	fflush(NULL);
-	pid_t parent = getpid();
 	r->fd = fd[0];
-	r->pid = fork();
+	r->pid = subprocess_fork_worker(SIGKILL);
 	if (r->pid == 0) {
 		has_progressed = r->progress;
 		close(fd[0]);
-		answer_and_exit(&r->call, fd[1], parent);
+		answer_and_exit(&r->call, fd[1]);
 	}
 	int rc = r->pid < 0 ? err_errno(e, "could not start") : 0;
 	close(fd[1]);

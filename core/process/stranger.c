@@ -6,11 +6,11 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "hoard.h"
 #include "lanes.h"
+#include "subprocess.h"
 #include "workspace.h"
 
 enum {
@@ -97,8 +97,8 @@ static void end_all_of(uid_t user)
 				sched_yield();
 		_exit(0);
 	}
-	while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR)
-		;
+	if (pid > 0)
+		subprocess_wait(pid);
 }
 
 int stranger_build(const void *none, const char *folder, char *const *argv, struct err *e)

@@ -7,8 +7,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "box.h"
@@ -22,6 +20,7 @@
 #include "measure_names.h"
 #include "phase_log.h"
 #include "reruns.h"
+#include "subprocess.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
 
@@ -431,13 +430,10 @@ static void take_warning(struct line_buf *b, const struct job_list *l)
 	memmove(b->s, end, b->n);
 }
 
-static _Noreturn void worker_main(const struct job_list *l, int k, int from, int to, pid_t parent)
+static _Noreturn void worker_main(const struct job_list *l, int k, int from, int to)
 {
 	char marker[64];
 	struct err e = { "" };
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent) /* it died before we could ask to be told */
-		_exit(EXIT_FAILURE);
 	make_marker(marker, sizeof marker, k);
 	struct guard *guard = guard_start(marker, &e);
 	struct worker w = { .marker = marker, .guard = guard, .boxes = boxes_new(guard), .core = jobs_core(k),
@@ -468,8 +464,7 @@ static int worker_start(struct worker_process *all, const struct job_list *l, in
 		return err_errno(e, "cannot start a worker");
 	}
 	fflush(NULL);
-	pid_t parent = getpid();
-	w->pid = fork();
+	w->pid = subprocess_fork_worker(SIGKILL);
 	if (w->pid == 0) {
 		close(down[1]);
 		close(up[0]);
@@ -477,7 +472,7 @@ static int worker_start(struct worker_process *all, const struct job_list *l, in
 			close(all[i].to);
 			close(all[i].from);
 		}
-		worker_main(l, k, down[0], up[1], parent);
+		worker_main(l, k, down[0], up[1]);
 	}
 	close(down[0]);
 	close(up[1]);
@@ -694,8 +689,7 @@ int jobs_run(const struct job_list *l, int workers, struct err *e)
 		if (w[k].from >= 0)
 			close(w[k].from);
 		free(w[k].in.s);
-		while (waitpid(w[k].pid, NULL, 0) < 0 && errno == EINTR)
-			;
+		subprocess_wait(w[k].pid);
 	}
 	return rc;
 }

@@ -1,16 +1,10 @@
 #include "pod_shell.h"
 
-#include <errno.h>
-#include <signal.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "compose_data.h"
 #include "docker_sweep.h"
-
-enum { NO_DOCKER_COMMAND = 127 };
+#include "subprocess.h"
 
 /* $0 is the container's name. The status of the user's last command is not a failure of `docker exec`. */
 static const char shell_script[] =
@@ -41,28 +35,16 @@ static char *find_agent(struct docker *d, pid_t owner, const char *node, struct 
 	return copy;
 }
 
-static _Noreturn void exec_docker(const char *socket, const char *agent)
-{
-	sigset_t none;
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	execlp("docker", "docker", "-H", xasprintf("unix://%s", socket), "exec", "-it", "-w", "/dev/shm", agent,
-		"bash", "-c", shell_script, agent, (char *)NULL);
-	_exit(NO_DOCKER_COMMAND);
-}
-
 static int run_docker_exec(const char *socket, const char *agent, struct err *e)
 {
-	int status = 0;
-	pid_t pid = fork();
-	if (pid < 0)
+	char *host = xasprintf("unix://%s", socket);
+	const char *const argv[] = { "docker", "-H", host, "exec", "-it", "-w", "/dev/shm", agent,
+		"bash", "-c", shell_script, agent, NULL };
+	int status = subprocess_run(&(struct subprocess){ .argv = argv, .death_signal = SIGTERM });
+	free(host);
+	if (status == SUBPROCESS_NO_FORK)
 		return err_errno(e, "cannot start a shell");
-	if (pid == 0)
-		exec_docker(socket, agent);
-	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-		;
-	if (WIFEXITED(status) && WEXITSTATUS(status) == NO_DOCKER_COMMAND)
+	if (status == SUBPROCESS_NO_EXEC)
 		return err_set(e, "a shell in %s needs the docker command", agent);
 	return status == 0 ? 0 : err_set(e, "`docker exec -it %s bash` failed", agent);
 }

@@ -5,7 +5,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <termios.h>
@@ -25,6 +24,7 @@
 #include "runfile.h"
 #include "scenario_files.h"
 #include "subcommand.h"
+#include "subprocess.h"
 #include "term.h"
 #include "test_watch.h"
 
@@ -427,13 +427,10 @@ int app_run(const struct app_spec *spec, struct err *e)
 	enum { ERROR_REPORTED = 103 }; /* EXIT_WORLD after an orderly end; the child itself has it when out of memory */
 	struct termios before;
 	bool known = tcgetattr(STDIN_FILENO, &before) == 0;
-	pid_t parent = getpid(), child = fork();
+	pid_t child = subprocess_fork_worker(SIGTERM);
 	if (child < 0)
 		return err_errno(e, "cannot start the dashboard");
 	if (child == 0) {
-		prctl(PR_SET_PDEATHSIG, SIGTERM);
-		if (getppid() != parent)
-			_exit(EXIT_WORLD);
 		struct err why = { "" };
 		int rc = show(spec, &why);
 		if (rc < 0)
@@ -442,9 +439,9 @@ int app_run(const struct app_spec *spec, struct err *e)
 	}
 	signal(SIGINT, SIG_IGN);
 	signal(SIGQUIT, SIG_IGN);
-	int status = 0;
-	while (waitpid(child, &status, 0) < 0 && errno == EINTR)
-		;
+	int status = subprocess_wait(child);
+	if (status < 0) /* with SIGCHLD ignored, the status is lost */
+		return 0;
 	if (WIFEXITED(status) && WEXITSTATUS(status) != OUT_OF_MEMORY_STATUS)
 		return WEXITSTATUS(status) == ERROR_REPORTED ? EXIT_WORLD : WEXITSTATUS(status);
 	term_mend();

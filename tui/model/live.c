@@ -6,12 +6,11 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "store.h"
+#include "subprocess.h"
 
 enum { START_LIMIT_MS = 120000, STOP_LIMIT_MS = 10000, LOOK_MS = 10, WORDS_KEPT = 2000, QUEUE_MAX = 1 << 20 };
 
@@ -40,22 +39,6 @@ char **live_add_words(char **list, char *const *words)
 	return list;
 }
 
-static void run_child(const struct live_spec *spec, int in, int err, pid_t parent)
-{
-	sigset_t none;
-	int nothing = open("/dev/null", O_WRONLY);
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	setsid(); /* the terminal's signals are not for it */
-	dup2(in, STDIN_FILENO);
-	dup2(nothing, STDOUT_FILENO);
-	dup2(err, STDERR_FILENO);
-	if (getppid() == parent && (!spec->cwd || chdir(spec->cwd) == 0))
-		execv("/proc/self/exe", spec->argv);
-	_exit(127);
-}
-
 static int make_pipes(int in[2], int err[2], struct err *e)
 {
 	if (pipe2(in, O_CLOEXEC) != 0)
@@ -73,9 +56,9 @@ static struct live *spawn(const struct live_spec *spec, struct err *e)
 	int in[2], err[2];
 	if (make_pipes(in, err, e) != 0)
 		return NULL;
-	pid_t parent = getpid(), pid = fork();
-	if (pid == 0)
-		run_child(spec, in[0], err[1], parent);
+	pid_t pid = subprocess_start(&(struct subprocess){ .program = DLAB_PROGRAM,
+		.argv = (const char *const *)spec->argv, .folder = spec->cwd, .in = in[0], .out = DEV_NULL, .err = err[1],
+		.own_session = true, .death_signal = SIGTERM });
 	close(in[0]);
 	close(err[1]);
 	int ended = pid > 0 ? (int)syscall(SYS_pidfd_open, pid, 0) : -1;
@@ -254,8 +237,7 @@ void live_stop(struct live *l)
 		kill(l->pid, SIGTERM);
 	if (!has_ended(l, STOP_LIMIT_MS))
 		kill(l->pid, SIGKILL);
-	while (waitpid(l->pid, NULL, 0) < 0 && errno == EINTR)
-		;
+	subprocess_wait(l->pid);
 	read_words(l);
 	close(l->err);
 	close(l->ended);

@@ -111,7 +111,6 @@ static _Noreturn void run_build(const struct node_code *c)
 {
 	struct workspace w; /* dlab.json may be what has changed */
 	struct err e;
-	subprocess_leave_terminal(c->build_output);
 	_exit(workspace_open(&w, &e) == 0 ? build_node(&w, c->lab, command_run) : cmd_world(&e));
 }
 
@@ -120,7 +119,9 @@ int node_code_start_build(struct node_code *c, struct err *e)
 	if (!c->lab)
 		return 0;
 	c->build_output = memfd_create("build", MFD_CLOEXEC);
-	pid_t pid = c->build_output >= 0 ? fork() : -1;
+	const struct subprocess build = { .in = DEV_NULL, .out = c->build_output, .err = c->build_output,
+		.own_session = true, .death_signal = SIGTERM, .default_signals = STOP_SIGNAL_BITS };
+	pid_t pid = c->build_output >= 0 ? subprocess_fork(&build) : -1;
 	if (pid == 0)
 		run_build(c);
 	if (pid > 0) {

@@ -12,19 +12,18 @@
 
 #include "build_warnings.h"
 #include "cmd.h"
+#include "subprocess.h"
 
 enum { NICENESS = 10, POLL_MS = 50, CLEANUP_MS = 3000 };
 
 /* Linux may schedule each session as a group, whose priority is separate from that of its processes. */
-static void exec_at_low_priority(const char *folder, char *const *argv, const sigset_t *mask)
+static void exec_at_low_priority(char *const *argv)
 {
-	int group = setsid() < 0 ? -1 : open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
+	int group = open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
 	if (group >= 0)
 		dprintf(group, "%d", NICENESS);
 	setpriority(PRIO_PROCESS, 0, NICENESS);
-	sigprocmask(SIG_SETMASK, mask, NULL);
-	if (chdir(folder) == 0)
-		execvp(argv[0], argv);
+	execvp(argv[0], argv);
 	_exit(EXIT_WORLD);
 }
 
@@ -61,9 +60,9 @@ static int run_at_low_priority(const void *unused, const char *folder, char *con
 	sigemptyset(&signals);
 	sigaddset(&signals, SIGTERM);
 	sigprocmask(SIG_BLOCK, &signals, &before);
-	pid_t build = fork();
+	pid_t build = subprocess_fork(&(struct subprocess){ .folder = folder, .own_session = true });
 	if (build == 0)
-		exec_at_low_priority(folder, argv, &before);
+		exec_at_low_priority(argv);
 	int status = build < 0 ? err_errno(e, "cannot start %s", argv[0]) : await_or_interrupt(build, &signals, e);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return status;

@@ -4,7 +4,6 @@
 #include <langinfo.h>
 #include <sched.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
@@ -132,21 +131,15 @@ static void check_faults(struct checkup *c)
 /* Starts a process that waits, stops it, kills it: what proc does to nodes. NULL, or what failed. */
 static const char *try_process(void)
 {
-	char shell[] = "sh", option[] = "-c", words[] = "read x";
-	char *argv[] = { shell, option, words, NULL };
 	int fds[2], status = 0;
-	pid_t pid;
 	if (pipe2(fds, O_CLOEXEC) != 0)
 		return "pipe";
-	posix_spawn_file_actions_t actions;
-	posix_spawn_file_actions_init(&actions);
-	posix_spawn_file_actions_adddup2(&actions, fds[0], STDIN_FILENO);
-	int rc = posix_spawn(&pid, "/bin/sh", &actions, NULL, argv, environ);
-	posix_spawn_file_actions_destroy(&actions);
-	const char *failed = rc != 0 ? "starting /bin/sh" : NULL;
+	pid_t pid = subprocess_start(&(struct subprocess){ .argv = (const char *[]){ "/bin/sh", "-c", "read x", NULL },
+		.in = fds[0] });
+	const char *failed = pid < 0 ? "starting /bin/sh" : NULL;
 	if (!failed && (kill(pid, SIGSTOP) != 0 || waitpid(pid, &status, WUNTRACED) != pid || !WIFSTOPPED(status)))
 		failed = "SIGSTOP";
-	if (rc == 0 && (kill(pid, SIGKILL) != 0 || waitpid(pid, &status, 0) != pid || !WIFSIGNALED(status)))
+	if (pid > 0 && (kill(pid, SIGKILL) != 0 || waitpid(pid, &status, 0) != pid || !WIFSIGNALED(status)))
 		failed = "SIGKILL";
 	close(fds[0]);
 	close(fds[1]);

@@ -4,10 +4,10 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "subprocess.h"
 #include "text.h"
 
 int class_register(const struct class *c, int part, int parts, const struct lab *const *labs, struct gradebook *book,
@@ -68,15 +68,13 @@ bool class_grading_interrupted(void)
 
 static void start(const struct grading *g, struct handed_in *x)
 {
-	pid_t parent = getpid();
-	x->worker = fork();
+	x->worker = subprocess_fork_worker(SIGTERM);
 	if (x->worker != 0)
 		return;
 	struct err e = { "" };
 	release_interrupt();
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
 	setenv("LC_ALL", "C.UTF-8", 1); /* a grade must not depend on the instructor's locale */
-	struct gradebook *book = getppid() == parent && !interrupted ? gradebook_open(g->folder, &e) : NULL;
+	struct gradebook *book = interrupted ? NULL : gradebook_open(g->folder, &e);
 	if (book)
 		gradebook_count_by(book, g->rubric, g->labs);
 	int rc = book ? grade_submission(g, book, &x->work, &e) : -1;

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -25,6 +24,7 @@
 #include "situation.h"
 #include "start_report.h"
 #include "storm_count.h"
+#include "subprocess.h"
 #include "unreliable_results.h"
 
 enum {
@@ -131,21 +131,14 @@ static int await_exit(pid_t pid, bool resumes, int *status)
 
 int lab_job_spawn(const struct lab_job *job, const char *folder, const char *program, char *const *argv, struct err *e)
 {
-	pid_t parent = getpid(), pid = fork();
+	int status, log = open(job->log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+	if (log < 0)
+		return STATUS_WORLD;
+	pid_t pid = subprocess_start(&(struct subprocess){ .program = program, .argv = (const char *const *)argv,
+		.folder = folder, .in = DEV_NULL, .out = log, .err = log, .death_signal = SIGTERM });
+	close(log);
 	if (pid < 0)
-		return err_errno(e, MACHINE_ERROR "cannot start a test");
-	if (pid == 0) {
-		int in = open("/dev/null", O_RDONLY), log = open(job->log, O_WRONLY | O_CREAT | O_APPEND, 0644);
-		prctl(PR_SET_PDEATHSIG, SIGTERM);
-		if (getppid() != parent || chdir(folder) != 0 || log < 0 || in < 0)
-			_exit(STATUS_WORLD);
-		dup2(in, STDIN_FILENO);
-		dup2(log, STDOUT_FILENO);
-		dup2(log, STDERR_FILENO);
-		execvp(program, argv);
-		_exit(STATUS_WORLD);
-	}
-	int status;
+		return pid == SUBPROCESS_NO_EXEC ? STATUS_WORLD : err_errno(e, MACHINE_ERROR "cannot start a test");
 	if (await_exit(pid, job->grading->box == BOX_USER, &status) != 0)
 		return err_errno(e, MACHINE_ERROR "cannot wait for a test");
 	return WIFEXITED(status) ? WEXITSTATUS(status) : err_set(e, MACHINE_ERROR "a test was killed by a signal");
@@ -153,7 +146,7 @@ int lab_job_spawn(const struct lab_job *job, const char *folder, const char *pro
 
 static int run_dlab(const struct test_runner *r, const char *const *argv, struct err *e)
 {
-	return lab_job_spawn(r->job, r->in->root, "/proc/self/exe", (char *const *)(uintptr_t)argv, e);
+	return lab_job_spawn(r->job, r->in->root, DLAB_PROGRAM, (char *const *)(uintptr_t)argv, e);
 }
 
 static void add_words(struct arena *a, struct file_list *list, const char *const *words)

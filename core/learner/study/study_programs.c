@@ -4,25 +4,25 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <wordexp.h>
 
 #include "guide.h"
 #include "lesson_view.h"
+#include "subprocess.h"
 
 enum { NOT_STARTED = 127, POLL_MS = 50 };
 
-static void exec_program(const char *folder, const char *program, const char *const *argv)
+/* On SIGHUP, an editor preserves unsaved changes. */
+static pid_t start_program(struct pinned_terminal *pinned, const char *folder, const char *program,
+	const char *const *argv)
 {
-	sigset_t none;
-	sigemptyset(&none);
-	signal(SIGINT, SIG_DFL);
-	signal(SIGQUIT, SIG_DFL);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-	prctl(PR_SET_PDEATHSIG, SIGHUP); /* on which an editor preserves unsaved changes */
-	if (chdir(folder) == 0)
+	pid_t pid = subprocess_fork(&(struct subprocess){ .death_signal = SIGHUP,
+		.default_signals = SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT) });
+	if (pid != 0)
+		return pid;
+	if ((!pinned || pinned_terminal_attach(pinned) == 0) && chdir(folder) == 0)
 		execvp(program, (char *const *)(uintptr_t)argv);
 	_exit(NOT_STARTED);
 }
@@ -37,11 +37,7 @@ static int run_program(struct study *s, struct pinned_terminal *pinned, const ch
 	sigaction(SIGINT, &ignore, &interrupt);
 	sigaction(SIGQUIT, &ignore, &quit);
 	fflush(stdout);
-	pid_t pid = fork();
-	if (pid == 0 && pinned && pinned_terminal_attach(pinned) != 0)
-		_exit(NOT_STARTED);
-	if (pid == 0)
-		exec_program(folder, program, argv);
+	pid_t pid = start_program(pinned, folder, program, argv);
 	for (int64_t tick_ns = 0; pid > 0 && waitpid(pid, &status, WNOHANG) == 0;) {
 		if (pinned)
 			pinned_terminal_relay(pinned, POLL_MS);

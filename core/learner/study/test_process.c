@@ -13,20 +13,24 @@
 
 enum { CAPTURE_MAX = 64 << 20 };
 
-static void exec_test(const struct test_process *p, const char *const *words, enum test_mode mode, pid_t parent)
+static pid_t start_test(const struct test_process *p, const char *const *words, enum test_mode mode)
 {
 	size_t n = 0;
 	while (words[n])
 		n++;
-	char **argv = xcalloc(n + 3, sizeof *argv);
-	argv[0] = xstrdup("dlab");
-	argv[1] = xstrdup("test");
+	const char **argv = xcalloc(n + 3, sizeof *argv);
+	argv[0] = "dlab";
+	argv[1] = "test";
 	memcpy(argv + 2, words, n * sizeof *argv);
-	subprocess_leave_terminal(p->output_fd);
-	setenv(TEST_EVENTS_VARIABLE, xasprintf("%c%d", (char)mode, dup(p->events_fd)), 1);
-	if (getppid() == parent)
-		execv("/proc/self/exe", argv);
-	_exit(EXIT_WORLD);
+	char *events = xasprintf(TEST_EVENTS_VARIABLE "=%c%d", (char)mode, p->events_fd);
+	fcntl(p->events_fd, F_SETFD, 0); /* only this child inherits it */
+	pid_t pid = subprocess_start(&(struct subprocess){ .program = DLAB_PROGRAM, .argv = argv,
+		.variables = (const char *[]){ events, NULL }, .in = DEV_NULL, .out = p->output_fd, .err = p->output_fd,
+		.own_session = true, .death_signal = SIGTERM, .default_signals = STOP_SIGNAL_BITS });
+	fcntl(p->events_fd, F_SETFD, FD_CLOEXEC);
+	free(events);
+	free(argv);
+	return pid;
 }
 
 static void close_captures(struct test_process *p)
@@ -43,10 +47,8 @@ int test_process_start(struct test_process *p, const char *const *words, enum te
 	test_process_done(p);
 	p->output_fd = memfd_create("output", MFD_CLOEXEC);
 	p->events_fd = memfd_create("events", MFD_CLOEXEC);
-	pid_t parent = getpid();
-	p->pid = p->output_fd >= 0 && p->events_fd >= 0 && fcntl(p->output_fd, F_SETFL, O_APPEND) == 0 ? fork() : -1;
-	if (p->pid == 0)
-		exec_test(p, words, mode, parent);
+	bool can_capture = p->output_fd >= 0 && p->events_fd >= 0 && fcntl(p->output_fd, F_SETFL, O_APPEND) == 0;
+	p->pid = can_capture ? start_test(p, words, mode) : -1;
 	if (p->pid > 0)
 		return 0;
 	err_errno(e, "cannot start the tests");

@@ -1,32 +1,18 @@
 #include "isolated_tool.h"
 
-#include <errno.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "box.h"
 #include "stranger.h"
+#include "subprocess.h"
 #include "workspace.h"
 
-/* Returns its status, as waitpid gives it; or -1. */
 static int run_plainly(const char *folder, char *const *argv, char *const *env, int out)
 {
-	posix_spawn_file_actions_t actions;
-	pid_t pid;
-	int status = -1;
-	posix_spawn_file_actions_init(&actions);
-	posix_spawn_file_actions_adddup2(&actions, out, STDOUT_FILENO);
-	posix_spawn_file_actions_adddup2(&actions, out, STDERR_FILENO);
-	if (folder)
-		posix_spawn_file_actions_addchdir_np(&actions, folder);
-	if (posix_spawnp(&pid, argv[0], &actions, NULL, argv, env) == 0)
-		while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-			;
-	posix_spawn_file_actions_destroy(&actions);
-	return status;
+	return subprocess_run(&(struct subprocess){ .argv = (const char *const *)argv, .folder = folder,
+		.environment = env, .out = out, .err = out, .keeps_signal_mask = true });
 }
 
 static int run(const struct run_spec *spec, char *const *argv, int out)
