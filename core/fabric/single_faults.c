@@ -61,7 +61,7 @@ static const struct link_item *find_sent(const struct single_faults *s, const st
 
 static void add_rule(struct single_faults *s, const struct fault *f)
 {
-	struct single_rule rule = { .fault = *f, .id = ++s->last_id, .sends_left = 1 };
+	struct single_rule rule = { .fault = *f, .id = ++s->last_id, .sends_left = !fault_is_of_every_message(f->kind) };
 	if (f->number) {
 		uint32_t count;
 		const struct link_item *sent = find_sent(s, f, &count);
@@ -149,6 +149,29 @@ static void end_holds(struct single_faults *s, struct link *link, const struct c
 	}
 }
 
+/* Puts the messages of a lasting hold back on the link. The chosen ones pass it, and the others are held again. */
+static void let_through(struct single_rule *rule, struct link *link, const struct choice *c)
+{
+	for (size_t i = 0; i < rule->held_n; i++) {
+		rule->held[i].expedited |= is_chosen(c, &rule->held[i]);
+		link_put(link, &rule->held[i]);
+	}
+	rule->held_n = 0;
+}
+
+/* For a fault that names messages which the lasting holds may have. */
+static void open_lasting_holds(struct single_faults *s, struct link *link, const struct fault *f)
+{
+	for (size_t i = 0; i < s->rules; i++) {
+		if (s->rule[i].fault.kind != FAULT_HOLD_EVERY)
+			continue;
+		uint32_t count;
+		const struct link_item *sent = f->number ? find_sent(s, f, &count) : NULL;
+		if (sent || !f->number)
+			let_through(&s->rule[i], link, &(struct choice){ f, sent ? sent->msg : 0 });
+	}
+}
+
 static bool deliver(struct single_faults *s, struct link *link, int64_t now_ns, const struct fault *f)
 {
 	uint32_t count;
@@ -173,11 +196,15 @@ static void lose(struct single_faults *s, struct link *link, int64_t now_ns, con
 
 bool single_faults_inject(struct single_faults *s, struct link *link, int64_t now_ns, const struct fault *f)
 {
+	if (f->kind == FAULT_RELEASE || f->kind == FAULT_HEAL)
+		end_rules(s, link, f);
+	if (f->kind == FAULT_RELEASE || f->kind == FAULT_DELIVER || (f->kind == FAULT_LOSE && f->number))
+		open_lasting_holds(s, link, f);
 	switch (f->kind) {
 	case FAULT_LOSE: lose(s, link, now_ns, f); return true;
+	case FAULT_LOSE_EVERY:
+	case FAULT_HOLD_EVERY:
 	case FAULT_HOLD: add_rule(s, f); return true;
-	case FAULT_RELEASE:
-	case FAULT_HEAL: end_rules(s, link, f); return true;
 	case FAULT_DELIVER: return deliver(s, link, now_ns, f);
 	case FAULT_REDELIVER: return redeliver(s, link, now_ns, f);
 	default: return true;
@@ -186,9 +213,21 @@ bool single_faults_inject(struct single_faults *s, struct link *link, int64_t no
 
 static bool is_behind(const struct single_rule *rule, const struct link *link, const struct link_item *item)
 {
-	const struct link_item *first = &rule->message;
-	return rule->held_n > 0 && item->src == first->src && item->dst == first->dst && item->msg > first->msg &&
-		link_rule(link, item->src, item->dst).in_order;
+	if (rule->held_n == 0 || !link_rule(link, item->src, item->dst).in_order)
+		return false;
+	for (const struct link_item *held = rule->held; held < rule->held + rule->held_n; held++)
+		if (item->src == held->src && item->dst == held->dst)
+			return item->msg > held->msg;
+	return false;
+}
+
+static bool acts_on(const struct single_rule *rule, const struct link *link, const struct link_item *item)
+{
+	switch (rule->fault.kind) {
+	case FAULT_LOSE_EVERY: return matches(&rule->fault, item);
+	case FAULT_HOLD_EVERY: return !item->expedited && (matches(&rule->fault, item) || is_behind(rule, link, item));
+	default: return rule->message.msg == item->msg || is_behind(rule, link, item);
+	}
 }
 
 static void hold(struct single_rule *rule, struct link *link, int64_t now_ns, const struct link_item *item)
@@ -197,6 +236,10 @@ static void hold(struct single_rule *rule, struct link *link, int64_t now_ns, co
 		link_put(link, &(struct link_item){ .kind = ITEM_RELEASE, .due_ns = now_ns + rule->fault.mean_ns,
 			.src = item->src, .dst = item->dst, .slot = rule->id });
 	append_item(&rule->held, &rule->held_n, &rule->held_cap, item);
+	if (rule->fault.kind != FAULT_HOLD_EVERY || rule->held_n < SINGLE_HELD_MAX)
+		return;
+	struct fault any_type = { .from = rule->fault.from, .to = rule->fault.to };
+	let_through(rule, link, &(struct choice){ &any_type, 0 });
 }
 
 enum single_outcome single_faults_arrive(struct single_faults *s, struct link *link, int64_t now_ns,
@@ -210,9 +253,9 @@ enum single_outcome single_faults_arrive(struct single_faults *s, struct link *l
 	}
 	for (size_t i = 0; i < s->rules && !item->redelivered; i++) {
 		struct single_rule *rule = &s->rule[i];
-		if (rule->message.msg != item->msg && !is_behind(rule, link, item))
+		if (!acts_on(rule, link, item))
 			continue;
-		if (rule->fault.kind == FAULT_LOSE)
+		if (rule->fault.kind == FAULT_LOSE || rule->fault.kind == FAULT_LOSE_EVERY)
 			return SINGLE_LOST;
 		hold(rule, link, now_ns, item);
 		return SINGLE_TAKEN;

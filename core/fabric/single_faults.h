@@ -2,7 +2,9 @@
  *
  * The router reports each message when it is sent and when it arrives. A fault names its message by counting sends, so
  * it can name one that is in flight, one that is not sent yet, or one that was delivered long ago.
- * On a link that keeps the order, later messages wait behind a held one. */
+ * On a link that keeps the order, later messages wait behind a held one.
+ *
+ * A lose or a hold of every message of a type is a rule too, which stays when it has acted. */
 #ifndef DLAB_SINGLE_FAULTS_H
 #define DLAB_SINGLE_FAULTS_H
 
@@ -16,6 +18,9 @@ struct single_faults {
 	size_t rules, rule_cap;
 	uint32_t last_id;
 };
+
+/* A hold of every message of a type delivers what it has when it has so many. Dropping them would be another fault. */
+enum { SINGLE_HELD_MAX = 10000 };
 
 enum single_outcome { SINGLE_PASSES, SINGLE_LOST, SINGLE_TAKEN };
 

@@ -1,5 +1,6 @@
 #include "fault_effect.h"
 
+#include "message_fault.h"
 #include "pending_events.h"
 #include "request_examples.h"
 #include "run_command.h"
@@ -80,7 +81,7 @@ static bool covers(const struct fault *a, const struct fault *b)
 static bool repeats_setting(const struct moment *m, const struct fault *f)
 {
 	for (int i = m->settings; fault_has(f->kind, FAULT_LASTS) && i-- > 0;)
-		if (m->setting[i].kind == f->kind && overlaps(&m->setting[i], f))
+		if (m->setting[i].kind == f->kind && overlaps(&m->setting[i], f) && strcmp(m->setting[i].type, f->type) == 0)
 			return covers(&m->setting[i], f) && fault_values_equal(&m->setting[i], f);
 	return false;
 }
@@ -89,6 +90,9 @@ static bool may_be_held(const struct run_state *s, const struct fault *release)
 {
 	struct fault old[2];
 	uint64_t seq = 0;
+	for (const struct fault *f = s->now->setting; f < s->now->setting + s->now->settings; f++)
+		if (fault_cancels(release, f) || (f->kind == FAULT_HOLD_EVERY && overlaps(f, release)))
+			return true;
 	while (previous_fault(s, &seq, old)) {
 		if (old->kind == FAULT_RELEASE && covers(old, release) && !*old->type && !old->number)
 			return false;

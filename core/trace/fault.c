@@ -11,6 +11,7 @@
  *   detail   = ["+" | "-"] (time | percent) | "drop" | "tear" | file, by the verb
  *   what     = percent | rate | latency | late | message, by the verb
  *   message  = [type] ["number" number] ["for" time | "until" "released"], the last only and always after "hold"
+ *            | "every" type, except after "redeliver"
  *   late     = [type] time ["or" number "reports" "of" name] ["shuffled"]
  *
  * "*" is every node and service (every node for a node-verb), "nodes" every node, "rest" the nodes that the
@@ -74,6 +75,7 @@ bool fault_is_of_links(int kind) { return fault_has(kind, FAULT_LINKS); }
 bool fault_is_of_clocks(int kind) { return fault_has(kind, FAULT_CLOCK); }
 bool fault_is_of_disks(int kind) { return fault_has(kind, FAULT_DISK); }
 bool fault_is_of_one_message(int kind) { return fault_has(kind, FAULT_ONE_MESSAGE); }
+bool fault_is_of_every_message(int kind) { return fault_is_of_one_message(kind) && fault_has(kind, FAULT_LASTS); }
 bool fault_is_momentary(int kind) { return !fault_has(kind, FAULT_LASTS | FAULT_PROCESS | FAULT_REPAIR); }
 
 /* The key and the type may be written with escapes. */
@@ -251,7 +253,7 @@ static void late_print(struct buf *b, const struct lanes *l, const struct fault 
 static void message_print(struct buf *b, const struct fault *f)
 {
 	if (*f->type)
-		buf_printf(b, " %s", f->type);
+		buf_printf(b, " %s%s", fault_is_of_every_message(f->kind) ? "every " : "", f->type);
 	if (f->number)
 		buf_printf(b, " number %lu", (unsigned long)f->number);
 	if (f->kind != FAULT_HOLD)
@@ -634,8 +636,30 @@ static int hold_time_read(struct reader *r, struct fault *f)
 	return f->mean_ns > 0 ? 0 : err_set(r->err, "hold: say how long, for example \"for 300ms\" or \"until released\"");
 }
 
+/* Unless a type follows it, "every" is itself the type. */
+static bool take_every(struct reader *r)
+{
+	struct reader ahead = *r;
+	return take(&ahead, "every") && fault_set_type(&(struct fault){ 0 }, ahead.word) && take(r, "every");
+}
+
+static int every_read(struct reader *r, struct fault *f)
+{
+	f->kind = f->kind == FAULT_LOSE ? FAULT_LOSE_EVERY : FAULT_HOLD_EVERY;
+	fault_set_type(f, r->word);
+	advance(r);
+	if (!is_message_keyword(r->word))
+		return 0;
+	return err_set(r->err, "%s: \"every %s\" lasts until `heal` or `release`, so it takes no \"%.*s\"", r->verb,
+		f->type, WORD_ARG(r->word));
+}
+
 static int message_read(struct reader *r, struct fault *f)
 {
+	if ((f->kind == FAULT_LOSE || f->kind == FAULT_HOLD) && take_every(r))
+		return every_read(r, f);
+	if (f->kind == FAULT_RELEASE || f->kind == FAULT_DELIVER)
+		take_every(r); /* they act on all messages of the type anyway */
 	if ((!is_message_keyword(r->word) && type_read(r, f) < 0) || (take(r, "number") && number_read(r, f) < 0))
 		return -1;
 	return f->kind == FAULT_HOLD ? hold_time_read(r, f) : 0;

@@ -13,7 +13,7 @@
 enum fault_flag {
 	FAULT_LINKS = 1 << 0,       /* it acts on links; the others act on the nodes in `from` */
 	FAULT_LASTS = 1 << 1,       /* it changes the state of its links, until a heal */
-	FAULT_ONE_MESSAGE = 1 << 2,
+	FAULT_ONE_MESSAGE = 1 << 2, /* it picks out JSON messages: one, or with FAULT_LASTS, all of a type */
 	FAULT_PROCESS = 1 << 3,     /* it is not traced as a fault: the fabric reports its effect */
 	FAULT_CLOCK = 1 << 4,
 	FAULT_DISK = 1 << 5,        /* it needs a simulated disk */
@@ -58,9 +58,9 @@ enum fault_value {
 	X(POWERLOSS, "powerloss", DAMAGE, FAULT_DISK, START, "a power loss", "`powerloss n1`") \
 	X(CORRUPT, "corrupt", FILE, FAULT_DISK, NONE, "a corrupted file", "`corrupt n1`") \
 	X(LOSE, "lose", MESSAGE, FAULT_LINKS | FAULT_ONE_MESSAGE, NONE, "a lost message", \
-		"`lose n1 > n2` (its next message), `lose n1 > n2 TYPE`") \
+		"`lose n1 > n2` (its next message), `lose n1 > n2 TYPE`, `lose n1 > n2 every TYPE`") \
 	X(HOLD, "hold", MESSAGE, FAULT_LINKS | FAULT_ONE_MESSAGE, RELEASE, "a held message", \
-		"`hold n1 > n2 for 1s`, `hold n1 > n2 TYPE until released`") \
+		"`hold n1 > n2 for 1s`, `hold n1 > n2 TYPE until released`, `hold n1 > n2 every TYPE`") \
 	X(RELEASE, "release", MESSAGE, FAULT_LINKS | FAULT_ONE_MESSAGE | FAULT_REPAIR, NONE, "a released message", \
 		"`release n1 > n2`") \
 	X(REDELIVER, "redeliver", MESSAGE, FAULT_LINKS | FAULT_ONE_MESSAGE, NONE, "a redelivered message", \
@@ -73,7 +73,12 @@ enum fault_value {
 	X(DELIVER, "deliver", MESSAGE, FAULT_LINKS | FAULT_ONE_MESSAGE, NONE, "a message that was delivered by hand", \
 		"`deliver n1 > n2` (what is in flight there), `deliver n1 > n2 TYPE`, `deliver` (all)") \
 	X(MANUAL, "manual", SWITCH, 0, MANUAL, "manual mode", "`manual`, `manual off`, `manual n2`") \
-	X(SLOW, "slow", COST, 0, SLOW, "a slow node", "`slow all 0.25ms` (for each message), `slow n2 5ms`, `slow all off`")
+	X(SLOW, "slow", COST, 0, SLOW, "a slow node", \
+		"`slow all 0.25ms` (for each message), `slow n2 5ms`, `slow all off`") \
+	X(LOSE_EVERY, "lose", MESSAGE, FAULT_LINKS | FAULT_LASTS | FAULT_ONE_MESSAGE, RELEASE, "lost messages", \
+		"`lose n1 > n2 every TYPE`") \
+	X(HOLD_EVERY, "hold", MESSAGE, FAULT_LINKS | FAULT_LASTS | FAULT_ONE_MESSAGE, RELEASE, "held messages", \
+		"`hold n1 > n2 every TYPE`")
 
 enum fault_kind {
 #define X(id, ...) FAULT_##id,
@@ -120,6 +125,9 @@ enum { SLOW_BYTES_PER_COST = 5000, SLOW_COSTS_PER_SYNC = 4 };
  * sent on these links in the run. Number 0 means the next one for LOSE and HOLD, every held one for RELEASE, and the
  * last one for REDELIVER. LOSE and HOLD take effect when the message arrives. HOLD delays it by mean_ns, or until a
  * RELEASE if that is 0. REDELIVER delivers another copy now. HEAL ends them all, except a HOLD until RELEASE.
+ *
+ * LOSE_EVERY and HOLD_EVERY act on all messages of their `type` that arrive, until a HEAL, or a RELEASE of that type on
+ * all of their links. A RELEASE without a type ends HOLD_EVERY too, and one on fewer links delivers what is held there.
  *
  * RESET resets the live TCP connections on its links.
  * WRITECRASH kills each of its nodes right after that node's `number`th file write from now; 0 cancels it.
@@ -180,7 +188,7 @@ struct partition {
 
 /* Static. An unknown kind, which a run file may hold, has the name "?" and no flags. */
 const struct fault_info *fault_info(int kind);
-/* FAULT_NONE if no kind has the name. */
+/* The first kind with the name, or FAULT_NONE. */
 int fault_kind_find(struct slice name);
 /* Whether the kind has one of the flags. */
 bool fault_has(int kind, unsigned flags);
@@ -192,6 +200,8 @@ bool fault_is_of_clocks(int kind);
 bool fault_is_of_disks(int kind);
 /* These are link faults too. */
 bool fault_is_of_one_message(int kind);
+/* The lasting ones among those. */
+bool fault_is_of_every_message(int kind);
 /* Neither a repair nor a state of links or processes: a time axis marks where it begins. */
 bool fault_is_momentary(int kind);
 /* True if a message between nodes or services is on the fault's links and has its type. */
@@ -212,7 +222,8 @@ void fault_change_clock(const struct fault *, int64_t now_ns, struct local_clock
 /* "cut n1,n2 > n3", "latency n1 > * mean 80ms jitter 10ms normal", "loss * > * 30%", "kill n2", "heal",
  * "late nodes > n1 300ms", "late n2 > n1 request_vote_ok 1s or 2 reports of n1 shuffled",
  * "skew n1 +5s", "jump n1 -200ms", "drift n1 +10%", "powerloss n1", "powerloss n1 tear", "corrupt n1 log",
- * "lose n1 > n2 vote number 3", "hold n1 > n2 for 300ms", "hold n1 > n2 vote until released", "redeliver n1 > n2" */
+ * "lose n1 > n2 vote number 3", "hold n1 > n2 for 300ms", "hold n1 > n2 vote until released", "redeliver n1 > n2",
+ * "lose n1 > n2 every vote" */
 void fault_print(struct buf *, const struct lanes *, const struct fault *);
 /* Reads what fault_print writes (and a little more: "n1,n2 | n3" cuts both ways and gives two faults).
  * Returns how many faults were put in out[2], or -1. */

@@ -46,6 +46,6 @@ void link_settings_print(struct buf *b, const struct moment *m, const struct lan
 {
 	print_kind(b, m, l, FAULT_LOSS, peers, separator); /* first, because the line may be cut off */
 	for (int kind = 0; kind < FAULT_KIND_COUNT; kind++)
-		if (kind != FAULT_LOSS && fault_is_of_links(kind) && (int)fault_info(kind)->undo == kind)
+		if (kind != FAULT_LOSS && moment_keeps_setting(kind))
 			print_kind(b, m, l, kind, peers, separator);
 }

@@ -26,7 +26,7 @@ const struct event *message_fault_target(const struct trace *t, const struct eve
 {
 	struct fault f[2];
 	if (event_faults(trace_lanes(t), fault, f) != 1 || !fault_is_of_one_message(f->kind) || f->kind == FAULT_RELEASE ||
-	    f->kind == FAULT_DELIVER)
+	    f->kind == FAULT_DELIVER || fault_is_of_every_message(f->kind))
 		return NULL;
 	bool looks_back = f->kind == FAULT_REDELIVER;
 	uint64_t first = f->number || looks_back ? 1 : fault->seq, last = looks_back ? fault->seq : trace_count(t);
@@ -77,8 +77,10 @@ bool message_fault_describe(struct buf *b, const struct trace *t, const struct e
 bool fault_cancels(const struct fault *repair, const struct fault *f)
 {
 	if (repair->kind == FAULT_HEAL)
-		return f->kind == FAULT_LOSE || f->mean_ns > 0;
-	return repair->kind == FAULT_RELEASE && f->kind == FAULT_HOLD && !(f->from & ~repair->from) &&
+		return f->kind != FAULT_HOLD || f->mean_ns > 0;
+	bool can_release = f->kind == FAULT_HOLD || f->kind == FAULT_HOLD_EVERY ||
+		(f->kind == FAULT_LOSE_EVERY && *repair->type);
+	return repair->kind == FAULT_RELEASE && can_release && !(f->from & ~repair->from) &&
 		!(f->to & ~repair->to) && (!*repair->type || strcmp(repair->type, f->type) == 0) &&
 		(!repair->number || repair->number == f->number);
 }

@@ -14,7 +14,7 @@ const struct event *message_fault_target(const struct trace *, const struct even
 /* Says what such a fault did: "the vote message that n1 sent to n2 at 0.120 s was held until 0.900 s". False, with
  * nothing written, if it has no target. */
 bool message_fault_describe(struct buf *, const struct trace *, const struct event *fault);
-/* True if a heal or a release ends a lose or a hold whose message has not been sent. */
+/* True if a heal or a release ends a lose or a hold that lasts, or whose message has not been sent. */
 bool fault_cancels(const struct fault *repair, const struct fault *);
 /* True for a traced lose or hold that can still affect its message. */
 bool message_fault_is_pending(const struct trace *, const struct event *);

@@ -2,6 +2,7 @@
 
 #include "event_types.h"
 #include "field.h"
+#include "message_fault.h"
 #include "proto.h"
 
 enum { VALUE_MAX = 40 }; /* bytes of a value that is shown */
@@ -73,12 +74,19 @@ bool moment_has_fault(const struct moment *m, int kind, int receivers)
 	return false;
 }
 
+/* Faults on every message of a type add up, so only a repeat overrides one. */
+static bool can_override(const struct fault *later, const struct fault *f)
+{
+	bool is_repeat = later->from == f->from && later->to == f->to && strcmp(later->type, f->type) == 0;
+	return later->kind == f->kind && (is_repeat || !fault_is_of_every_message(f->kind));
+}
+
 lane_set moment_setting_senders(const struct moment *m, int i, int to)
 {
 	const struct fault *f = &m->setting[i];
 	lane_set senders = f->to & lane_bit(to) ? f->from & ~lane_bit(to) : 0;
 	for (const struct fault *later = f + 1; senders && later < m->setting + m->settings; later++)
-		if (later->kind == f->kind && (later->to & lane_bit(to)))
+		if (can_override(later, f) && (later->to & lane_bit(to)))
 			senders &= ~later->from;
 	return senders;
 }
@@ -115,6 +123,23 @@ static void heal(struct moment *m)
 	m->needs_heal = false;
 }
 
+/* A link can have such a fault for several types, so those that remain mark their links again. */
+static void release(struct moment *m, const struct fault *f)
+{
+	memset(m->links[row_of(FAULT_LOSE_EVERY)], 0, sizeof *m->links);
+	memset(m->links[row_of(FAULT_HOLD_EVERY)], 0, sizeof *m->links);
+	for (int i = m->settings; i-- > 0;)
+		if (fault_cancels(f, &m->setting[i]))
+			remove_setting(m, i);
+		else if (fault_is_of_every_message(m->setting[i].kind))
+			set_links(m->links[row_of(m->setting[i].kind)], &m->setting[i], true);
+}
+
+bool moment_keeps_setting(int kind)
+{
+	return fault_is_of_links(kind) && ((int)fault_info(kind)->undo == kind || fault_is_of_every_message(kind));
+}
+
 static void apply_link_fault(struct moment *m, const struct fault *f)
 {
 	static const struct network perfect;
@@ -123,9 +148,11 @@ static void apply_link_fault(struct moment *m, const struct fault *f)
 		set_links(m->total_loss, f, f->p_million >= PPM);
 	if (f->kind == FAULT_LATE)
 		set_late(m, f);
+	if (f->kind == FAULT_RELEASE)
+		release(m, f);
 	if (fault_has(f->kind, FAULT_LASTS)) /* a latency of 0 is a change too: the test's own is not known here */
 		set_links(m->links[row_of(f->kind)], f, f->kind == FAULT_LATENCY || !fault_restores(f, &perfect));
-	if (fault_info(f->kind)->undo == f->kind)
+	if (moment_keeps_setting(f->kind))
 		add_setting(m, f);
 }
 

@@ -66,6 +66,8 @@ void node_moment_apply(struct node_moment *, const struct event *);
 const lane_set *moment_links(const struct moment *, int fault_kind);
 /* Whether a fault of this kind, if it is a lasting one, acts on a link to one of the first `receivers` lanes. */
 bool moment_has_fault(const struct moment *, int fault_kind, int receivers);
+/* Whether `setting` lists the faults of this kind. */
+bool moment_keeps_setting(int fault_kind);
 /* The senders whose link to a lane has the value of setting[i], because no later fault has overridden it. */
 lane_set moment_setting_senders(const struct moment *, int i, int to);
 /* True when such a fault acts on what goes from one lane to another. */
@@ -81,7 +83,8 @@ static inline lane_set moment_late(const struct moment *m, int to)
 /* The senders whose messages to a lane take another time than the test's own network's. */
 static inline lane_set moment_slow(const struct moment *m, int to)
 {
-	return m->links[FAULT_LATENCY][to] | m->links[FAULT_RATE][to] | moment_late(m, to);
+	return m->links[FAULT_LATENCY][to] | m->links[FAULT_RATE][to] | moment_late(m, to) |
+		moment_links(m, FAULT_HOLD_EVERY)[to];
 }
 /* True when no fault acts on any link, but for LATE, which passes by itself. */
 bool moment_links_are_whole(const struct moment *);

@@ -97,13 +97,20 @@ static void add_pause(struct fault_summary *s, const struct trace *t, const stru
 
 /* --- links and clocks --- */
 
+static bool ends(const struct fault *later, const struct fault *f)
+{
+	if (fault_is_of_every_message(f->kind))
+		return fault_cancels(later, f);
+	return later->kind == FAULT_HEAL ||
+		(later->kind == fault_info(f->kind)->undo && (later->from & f->from) && (later->to & f->to));
+}
+
 /* The event that heals or replaces a link fault; NULL if it lasts to the end. */
 static const struct event *end_of(const struct trace *t, const struct event *e, const struct fault *f)
 {
 	struct fault later[2];
 	for (uint64_t seq = e->seq + 1; seq <= trace_count(t); seq++)
-		if (event_faults(trace_lanes(t), trace_at(t, seq), later) && (later->kind == FAULT_HEAL ||
-			(later->kind == fault_info(f->kind)->undo && (later->from & f->from) && (later->to & f->to))))
+		if (event_faults(trace_lanes(t), trace_at(t, seq), later) && ends(later, f))
 			return trace_at(t, seq);
 	return NULL;
 }
@@ -217,7 +224,7 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 		} else if (f->kind == FAULT_POWERLOSS) {
 			add_crash(s, t, e, f->from);
 			listed |= f->from;
-		} else if (fault_is_of_one_message(f->kind) && f->kind != FAULT_DELIVER) {
+		} else if (fault_is_of_one_message(f->kind) && fault_is_momentary(f->kind) && f->kind != FAULT_DELIVER) {
 			add_one_message(s, t, e);
 		} else if (f->kind == FAULT_CUT) {
 			seq = add_partition(s, t, e, f)->seq;

@@ -32,11 +32,26 @@ def test_run():
               "release n2 > n1; go 20; state; redeliver n2 > n1 apply; go 20; redeliver n2 > n1 vote; hold n1 > n2")
     out = dlab("run", "-f", "sim", "-n", 2, "--store", "run.db", *python_reference("exactly-once"), status=2,
                typed=lines_of(script))
-    pending = [line.strip() for line in out.splitlines() if line.startswith(("  hold", "  lose"))]
     # Both are from the first `state`.
-    assert pending == ["hold n2 > n1 apply until released", "lose n1 > n2 apply_ok (waiting)"], out
+    assert listed(out) == ["hold n2 > n1 apply until released", "lose n1 > n2 apply_ok (waiting)"], out
     assert re.search(r"0\.020 n2 +> n1 +apply .*apply_ok +lost.*0\.040 n2 +> n1 +apply [^\n]*duplicate", out, re.S), out
     assert "nothing to redeliver" in out and "hold: say how long" in out, out
+
+
+def listed(out):
+    return [line.strip() for line in out.splitlines() if line.startswith(("  hold", "  lose"))]
+
+
+def test_a_fault_on_a_type_lasts():
+    script = ("lose n1 n2 every apply_ok; hold n1 > n2 every get_ok; lose n1 > n2 every apply_ok; send n2 add delta=1; "
+              "go 700; state; release n1 > n2 apply_ok; go 700; state; heal; state")
+    for fabric in ("sim", "proc"):
+        out = dlab("run", "-f", fabric, "-n", 2, "--store", f"{fabric}.db", *python_reference("exactly-once"),
+                   typed=lines_of(script))
+        assert listed(out) == ["lose n1 > n2 every apply_ok"] + 2 * ["hold n1 > n2 every get_ok"], out
+        assert "already have this setting" in out, out
+        assert re.search(r"(apply_ok [^\n]*lost.*){2}release n1 > n2 apply_ok.*add_ok", out, re.S), out
+        assert "hold n1 > n2 every get_ok" in faults(events(f"{fabric}.db"))
 
 
 def scenario(lab, nodes, lines, node=None):
@@ -56,6 +71,8 @@ def test_scenario_stays_in_the_fault_model():
     for lab, nodes, line, reason in [("shard", 4, "redeliver n1 > n2", "does not ask nodes to survive"),
                                      ("snapshot", 3, "lose n1 > n2", "does not ask nodes to survive"),
                                      ("election", 3, "hold n1 > n2 for 1s", "does not ask nodes to survive"),
+                                     ("snapshot", 3, "lose n1 > n2 every marker", "does not ask nodes to survive"),
+                                     ("election", 3, "hold n1 > n2 every ok", "does not ask nodes to survive"),
                                      ("txn", 3, "redeliver n1 > *", "only to nodes")]:
         assert reason in " ".join(dlab(*scenario(lab, nodes, line), status=2).split()), lab
 
@@ -69,6 +86,17 @@ def test_a_failure_names_the_message_and_shrinks():
                      r"at 0\.\d+ s was redelivered at 0\.600 s", verdict), verdict
     small = dlab("shrink", "-j", 1, next(pathlib.Path(".dlab/runs").glob("*.db")))
     assert "redeliver nodes > n1 apply number 1" in small and "hold n1" not in small, small
+
+
+def test_a_failure_names_the_lasting_fault_and_shrinks():
+    node = ["-v", "--", sys.executable, ROOT / "tests/wrong/exactly-once/retry_without_key.py"]
+    script = "hold n2 > n3 every get_ok; lose n1 every apply_ok; go 300ms; release n1 apply_ok"
+    verdict = " ".join(dlab(*scenario("exactly-once", 3, script, node), status=1).split())
+    assert "lost messages from 0.000 s to 0.300 s (lose n1 > * every apply_ok)" in verdict, verdict
+    path = next(pathlib.Path(".dlab/runs").glob("*.db"))
+    assert "the same run again" in dlab("replay", path, "--again")
+    small = dlab("shrink", "-j", 1, path)
+    assert "lose n1 > * every apply_ok" in small and "hold n2" not in small, small
 
 
 def storm_faults(lab, seeds=12):

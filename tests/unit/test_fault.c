@@ -79,10 +79,13 @@ static struct fault random_fault(struct rng *rng, const struct lanes *l, int kin
 		static const char *const types[] = { "", "vote", "a_type_with_thirty-one_letters." };
 		snprintf(f.type, sizeof f.type, "%s", types[rng_below(rng, ARRAY_LEN(types))]);
 	}
-	if (fault_is_of_one_message(kind)) {
+	if (fault_is_of_every_message(kind)) {
+		fault_set_type(&f, slice_of(rng_below(rng, 2) ? "vote" : "every"));
+	} else if (fault_is_of_one_message(kind)) {
 		f.number = (uint32_t)random_size(rng, UINT32_MAX);
 		f.mean_ns = kind == FAULT_HOLD ? random_size(rng, 3600 * NS_PER_S) : 0;
-		fault_set_type(&f, slice_of((const char *[]){ "", "vote", "number", "released", "2pc" }[rng_below(rng, 5)]));
+		static const char *const types[] = { "", "vote", "number", "released", "2pc", "every" };
+		fault_set_type(&f, slice_of(types[rng_below(rng, ARRAY_LEN(types))]));
 	}
 	return f;
 }
@@ -243,6 +246,9 @@ static void mistakes_get_a_sentence(void **state)
 		{ "Cut n1 > n2", "\"Cut\" is not a fault; `dlab guide faults` lists them" },
 		{ "hold n1 > n2 vote", "hold: say how long, for example \"for 300ms\" or \"until released\"" },
 		{ "hold n1 > n2 for 0ms", "hold: say how long, for example \"for 300ms\" or \"until released\"" },
+		{ "hold n1 > n2 every vote for 1s",
+			"hold: \"every vote\" lasts until `heal` or `release`, so it takes no \"for\"" },
+		{ "lose n1 > n2 every 3", "lose: unexpected \"3\"" },
 		{ "hold n1 > n2 until", "hold: say how long, for example \"for 300ms\" or \"until released\"" },
 		{ "lose n1 > n2 number 0", "lose: \"number\" counts messages from 1, for example \"number 3\"" },
 		{ "lose n1 > n2 30%", "lose: unexpected \"30%\"" },

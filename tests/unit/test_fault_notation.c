@@ -124,7 +124,7 @@ static void every_spelling_of_the_manual(void **state)
 		free(line);
 	}
 	for (int kind = 0; kind < FAULT_KIND_COUNT; kind++)
-		if (fabric_sim.can & FAULT_BIT(kind) & ~kinds)
+		if (fabric_sim.can & FAULT_BIT(fault_kind_find(slice_of(fault_kind_name(kind)))) & ~kinds)
 			fail_msg("the manual has no example of %s", fault_kind_name(kind));
 	buf_done(&page);
 }
@@ -172,6 +172,10 @@ static void a_clause_takes_decimal_times(void **state)
 	(void)state;
 	assert_int_equal(fault_clause_parse(&c, SLICE("0.5s pause n2 for 1.5s"), &e), 0);
 	assert_true(c.at_ms == 500 && c.for_ms == 1500 && slice_is(c.fault, "pause n2"));
+	assert_int_equal(fault_clause_parse(&c, SLICE("hold n1 > n2 every vote for 2s"), &e), 0);
+	assert_true(c.for_ms == 2000 && slice_is(c.fault, "hold n1 > n2 every vote"));
+	assert_int_equal(fault_clause_parse(&c, SLICE("hold n1 > n2 every number 3 for 2s"), &e), 0);
+	assert_int_equal(c.for_ms, 0); /* "every" is this message's type */
 	assert_int_equal(fault_clause_parse(&c, SLICE("pause n2 for 300"), &e), -1);
 }
 

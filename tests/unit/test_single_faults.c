@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "canon.h"
+#include "compare.h"
 #include "message_fault.h"
 #include "route.h"
 
@@ -161,6 +162,75 @@ static void test_release_frees_only_what_it_names(void **state)
 	assert_string_equal(run(w, 10), "1@20 4@21");
 }
 
+static void test_every_message_of_a_type_is_lost_or_held_until_heal(void **state)
+{
+	struct world *w = *state;
+	send_one(w, "vote", 1); /* already in flight */
+	inject(w, "hold n1 > n2 every vote");
+	inject(w, "lose n1 > n2 every ping");
+	for (int id = 2; id <= 7; id++)
+		send_one(w, id % 3 == 0 ? "vote" : id % 3 == 1 ? "ping" : "other", id);
+	send_from(w, 0, "n3", "vote", 8);
+	assert_string_equal(run(w, 10), "2@1 -4@1 5@1 -7@1 8@1");
+	inject(w, "heal");
+	send_one(w, "vote", 9);
+	send_one(w, "ping", 10);
+	assert_string_equal(run(w, 10), "1@10 3@10 6@10 9@11 10@11");
+}
+
+static void test_a_lasting_hold_gives_up_what_a_command_names(void **state)
+{
+	struct world *w = *state;
+	inject(w, "hold n1 > * every vote");
+	inject(w, "lose n1 > n2 every ping");
+	for (int id = 1; id <= 4; id++)
+		send_one(w, "vote", id);
+	send_from(w, 0, "n3", "vote", 5);
+	assert_string_equal(run(w, 10), "");
+	inject(w, "deliver n1 > n2 vote number 3");
+	assert_string_equal(run(w, 10), "3@10");
+	inject(w, "lose n1 > n2 vote number 1");
+	assert_string_equal(run(w, 10), "-1@20");
+	inject(w, "release n1 > n2"); /* not all of its links, so the hold stays */
+	send_one(w, "vote", 6);
+	assert_string_equal(run(w, 10), "2@30 4@30");
+	inject(w, "release * > *");
+	send_one(w, "vote", 7);
+	send_one(w, "ping", 8);
+	assert_string_equal(run(w, 10), "5@40 6@40 7@41 -8@41");
+	inject(w, "release n1 > n2 every ping");
+	send_one(w, "ping", 9);
+	assert_string_equal(run(w, 10), "9@51");
+}
+
+static void test_a_lasting_hold_keeps_a_fifo_link_in_order(void **state)
+{
+	struct world *w = *state;
+	link_keep_order(w->router.link);
+	inject(w, "hold n1 > * every vote");
+	send_one(w, "ping", 1);
+	send_one(w, "vote", 2);
+	send_one(w, "ping", 3);
+	send_from(w, 0, "n3", "ping", 4);
+	assert_string_equal(run(w, 10), "1@1 4@1");
+	inject(w, "heal");
+	assert_string_equal(run(w, 10), "2@10 3@10");
+}
+
+static void test_a_full_hold_delivers_its_messages(void **state)
+{
+	struct world *w = *state;
+	inject(w, "hold n1 > n2 every vote");
+	for (int id = 1; id < SINGLE_HELD_MAX; id++)
+		send_one(w, "vote", id);
+	assert_string_equal(run(w, 10), "");
+	send_one(w, "vote", 0);
+	const char *seen = run(w, 10);
+	assert_true(starts_with(seen, "1@11 2@11 ") && strstr(seen, " 9999@11 0@11") && !strchr(seen, '-'));
+	send_one(w, "vote", 1);
+	assert_string_equal(run(w, 10), "");
+}
+
 static void test_a_fifo_link_waits_behind_a_held_message(void **state)
 {
 	struct world *w = *state;
@@ -305,6 +375,10 @@ int main(void)
 		CASE(test_a_number_names_a_message_in_flight_or_not_yet_sent),
 		CASE(test_heal_ends_all_but_a_hold_until_released),
 		CASE(test_release_frees_only_what_it_names),
+		CASE(test_every_message_of_a_type_is_lost_or_held_until_heal),
+		CASE(test_a_lasting_hold_gives_up_what_a_command_names),
+		CASE(test_a_lasting_hold_keeps_a_fifo_link_in_order),
+		CASE(test_a_full_hold_delivers_its_messages),
 		CASE(test_a_fifo_link_waits_behind_a_held_message),
 		CASE(test_a_fifo_link_survives_any_mix_of_delays_and_pauses),
 		CASE(test_redeliver),

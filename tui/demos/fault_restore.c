@@ -24,8 +24,18 @@ static void see_event(void *ctx, const struct lanes *lanes, const struct event *
 	}
 	if (e->kind == EVENT_FAULT && e->arg == FAULT_HEAL)
 		o->link_faults.n = 0;
-	else if (e->kind == EVENT_FAULT && fault_has((int)e->arg, FAULT_LASTS))
+	else if (e->kind == EVENT_FAULT && fault_has((int)e->arg, FAULT_LASTS) && !fault_is_of_every_message((int)e->arg))
 		buf_printf(&o->link_faults, "%.*s\n", SLICE_ARG(e->text));
+}
+
+/* A release can end these too, so they come from the moment. */
+static void add_every_message_faults(struct origin *o, const struct lanes *lanes)
+{
+	for (const struct fault *f = o->moment.setting; f < o->moment.setting + o->moment.settings; f++)
+		if (fault_is_of_every_message(f->kind)) {
+			fault_print(&o->link_faults, lanes, f);
+			buf_char(&o->link_faults, '\n');
+		}
 }
 
 static enum life life_after(enum life life, int fault_kind)
@@ -104,6 +114,7 @@ void fault_restore(struct buf *lines, struct source *s, const struct branch *b)
 	struct moment now = origin.moment; /* a node may also have crashed by itself, on a request */
 	source_each(s, (struct event_selection){ left + 1, source_count(s), MOMENT_KINDS }, see_life, &now);
 	end_lasting_faults(lines, lanes, b, &origin);
+	add_every_message_faults(&origin, lanes);
 	if (apply_branch(&now, lanes, b))
 		buf_printf(lines, "heal\n%s", buf_cstr(&origin.link_faults));
 	for (int n = 0; n < lanes->nodes; n++)

@@ -69,6 +69,8 @@ static const struct entry of_link[] = {
 	{ 'o', "reorder messages", "reorder @ # 50%", true },
 	{ 'x', "lose @'s next message", "lose @ > #", false },
 	{ 'h', "hold @'s next message", "hold @ > # for 1s", true },
+	{ 'X', "lose one type from @", "lose @ > # every ", true },
+	{ 'H', "hold one type from @", "hold @ > # every ", true },
 	{ 'a', "repeat @'s last message", "redeliver @ > #", false },
 	{ '0', "heal the whole network", "heal", false },
 	{ 0 },

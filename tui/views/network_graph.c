@@ -69,6 +69,7 @@ static int link_look(const struct cluster_state *s, int a, int b)
 	if (is_cut(s, a, b) || is_cut(s, b, a))
 		return LOOK_RED;
 	bool lossy = moment_link(s->moment, FAULT_LOSS, a, b) || moment_link(s->moment, FAULT_LOSS, b, a);
+	lossy |= moment_link(s->moment, FAULT_LOSE_EVERY, a, b) || moment_link(s->moment, FAULT_LOSE_EVERY, b, a);
 	if (lossy || (moment_slow(s->moment, a) >> b & 1) || (moment_slow(s->moment, b) >> a & 1))
 		return LOOK_YELLOW;
 	return s->traffic->lookup.origin >= 0 ? LOOK_BLUE : LOOK_DIM;

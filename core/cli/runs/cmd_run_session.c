@@ -202,6 +202,7 @@ static const char help[] =
 	"                                   late n2 > n1 vote 1s or 2 reports of n1 shuffled\n"
 	"  lose n1 > n2 vote                lose the next vote on this link; without a type, the next message\n"
 	"  hold n1 > n2 vote for 1s         delay only the next vote; or \"until released\", then release n1 > n2\n"
+	"  lose n1 > n2 every vote          lose all votes there until heal; hold n1 > n2 every vote keeps them\n"
 	"  redeliver n1 > n2 vote           deliver the last vote again; add \"number 3\" for the third of the run\n"
 	"  fire n2   fire n2 election       fire n2's next timer now, or that one (sim); also timeout n2\n"
 	"  deliver   deliver n1 > n2 vote   deliver the messages in flight now, or only those\n"

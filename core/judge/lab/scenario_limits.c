@@ -140,7 +140,9 @@ static int check_settings(const struct scenario_limits *l, const struct scenario
 unsigned scenario_limits_needed(int kind)
 {
 	switch (kind) {
+	case FAULT_LOSE_EVERY:
 	case FAULT_LOSE: return FAULT_BIT(FAULT_LOSS);
+	case FAULT_HOLD_EVERY:
 	case FAULT_HOLD: return FAULT_BIT(FAULT_LATE);
 	case FAULT_REDELIVER: return FAULT_BIT(FAULT_DUPLICATE) | FAULT_BIT(FAULT_REORDER) | FAULT_BIT(FAULT_LATE);
 	case FAULT_DELIVER: return FAULT_BIT(FAULT_DELIVER) | FAULT_BIT(FAULT_REORDER);

@@ -50,6 +50,15 @@ static int take_trigger(struct fault_clause *c, struct slice *text, struct err *
 	return 0;
 }
 
+/* A hold of one message reads its own "for". After "every TYPE", the clause does. */
+static bool owns_for(struct slice fault)
+{
+	struct slice rest = fault, tail;
+	if (!slice_is(line_take_word(&rest), "hold"))
+		return false;
+	return !take_tail(&fault, " for ", &tail) || !take_tail(&fault, " every ", &tail) || memchr(tail.s, ' ', tail.n);
+}
+
 static int index_of(struct slice text, const char *const *names, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
@@ -70,9 +79,8 @@ int fault_clause_parse(struct fault_clause *c, struct slice text, struct err *e)
 		return -1;
 	if (take_trigger(c, &text, e) != 0)
 		return -1;
-	struct slice rest = text, length;
-	bool owns_for = slice_is(line_take_word(&rest), "hold");
-	if (!owns_for && take_tail(&text, " for ", &length) && syntax_duration(length, &c->for_ms, e) != 0)
+	struct slice length;
+	if (!owns_for(text) && take_tail(&text, " for ", &length) && syntax_duration(length, &c->for_ms, e) != 0)
 		return -1;
 	c->fault = line_trim(text);
 	c->cut = index_of(c->fault, cuts, ARRAY_LEN(cuts));
@@ -107,7 +115,7 @@ int fault_clause_faults(const struct fault_clause *c, const struct roles *r, int
 	if (n < 0)
 		n = fault_command_parse(r, buf_as_slice(&text), out, e);
 	buf_done(&text);
-	if (n > 0 && c->for_ms && fault_is_of_one_message(out->kind))
+	if (n > 0 && c->for_ms && fault_is_of_one_message(out->kind) && !fault_has(out->kind, FAULT_LASTS))
 		return err_set(e, "this fault acts on one message, so it cannot last \"for\" a time");
 	if (n > 0 && c->when == BY_STEP && fault_clause_has_role(c, r))
 		return err_set(e, "`at every step` follows one node, so name it instead of a role");
