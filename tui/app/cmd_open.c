@@ -35,23 +35,10 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	struct err e;
 	if (strcmp(o->name, "theme") == 0)
 		return theme_choose(value, &e) == 0 ? 0 : cmd_usage(&cmd_open, "%s", e.text);
-	if (strcmp(o->name, "still") == 0)
-		x->still = value;
-	else if (strcmp(o->name, "keys") == 0)
-		x->keys = value;
-	else if (strcmp(o->name, "size") == 0)
+	if (strcmp(o->name, "size") == 0)
 		return still_parse_size(&cmd_open, value, &x->w, &x->h);
-	else if (strcmp(o->name, "plain") == 0)
-		x->plain = true;
-	else if (strcmp(o->name, "home") == 0)
-		x->home = true;
-	else if (strcmp(o->name, "lesson") == 0)
-		x->home = x->lesson = true;
-	else if (strcmp(o->name, "live") == 0)
-		x->live = true;
-	else if (strcmp(o->name, "test") == 0)
-		x->test = true;
-	else if ((x->view = take_view(value)) < 0)
+	x->home |= x->lesson;
+	if (strcmp(o->name, "view") == 0 && (x->view = take_view(value)) < 0)
 		return cmd_usage(&cmd_open, "there is no view \"%s\": cluster, flow, timeline, logs, operations, score, "
 			"commands or network", value);
 	return 0;
@@ -124,16 +111,21 @@ static size_t keys(struct cmd_key *out, size_t max)
 static const struct cmd_option options[] = {
 	{ .name = "view", .letter = 'v', .value = "NAME",
 	  .choices = "cluster flow timeline logs operations score commands network", .help = "start in this view" },
-	{ .name = "plain", .help = "print one line per event (the default when the output is not a terminal)" },
+	{ .name = "plain", OPTION_FLAG(struct options, plain),
+	  .help = "print one line per event (the default when the output is not a terminal)" },
 	{ .name = "still", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	  OPTION_TEXT(struct options, still),
 	  .help = "save a screenshot to FILE, as an image (.svg) or as text; - is stdout" },
 	{ .name = "size", .value = "WxH", .help = "with --still: columns and rows (default 100x30)" },
-	{ .name = "keys", .value = "KEYS", .help = "with --still: press these keys first, such as G, or :goto 120 and Enter" },
-	{ .name = "live",
+	{ .name = "keys", .value = "KEYS", OPTION_TEXT(struct options, keys),
+	  .help = "with --still: press these keys first, such as G, or :goto 120 and Enter" },
+	{ .name = "live", OPTION_FLAG(struct options, live),
 	  .help = "start a live run, passing the arguments after -- to `dlab run` (same as dlab run --watch)" },
-	{ .name = "test", .help = "run tests, passing the arguments after -- to `dlab test` (same as dlab test --watch)" },
-	{ .name = "lesson", .help = "open the lesson screen of LAB, even a finished one, or of your current lab" },
-	{ .name = "home", .help = "start at the roadmap" },
+	{ .name = "test", OPTION_FLAG(struct options, test),
+	  .help = "run tests, passing the arguments after -- to `dlab test` (same as dlab test --watch)" },
+	{ .name = "lesson", OPTION_FLAG(struct options, lesson),
+	  .help = "open the lesson screen of LAB, even a finished one, or of your current lab" },
+	{ .name = "home", OPTION_FLAG(struct options, home), .help = "start at the roadmap" },
 	THEME_OPTION,
 	{ 0 },
 };

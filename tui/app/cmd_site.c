@@ -14,18 +14,6 @@ struct options {
 	const char *course;
 };
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	struct options *x = ctx;
-	if (strcmp(o->name, "course") == 0)
-		x->course = value;
-	else if (strcmp(o->name, "challenge") == 0)
-		x->challenge = true;
-	else
-		x->no_demos = true;
-	return 0;
-}
-
 static int build(struct site *site, const char *folder, struct err *e)
 {
 	if (site->demos.n && isatty(STDERR_FILENO))
@@ -42,7 +30,7 @@ static int run(int argc, char **argv)
 	struct cmd_words words;
 	struct site site;
 	struct err e = { "" };
-	int rc = cmd_parse(&cmd_site, argc, argv, &words, take_option, &o);
+	int rc = cmd_parse(&cmd_site, argc, argv, &words, NULL, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n != 1 || words.after || !*words.word[0])
@@ -60,10 +48,12 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "course", .value = "DIR", .choices = "@folders",
+	{ .name = "course", .value = "DIR", .choices = "@folders", OPTION_TEXT(struct options, course),
 	  .help = "publish this instructor's course: its assignments and lessons, without hidden tests or extensions" },
-	{ .name = "challenge", .help = "leave the steps, Break its and protocol pages out of the lessons" },
-	{ .name = "no-demos", .help = "leave out the demos, which take most of the time and space" },
+	{ .name = "challenge", OPTION_FLAG(struct options, challenge),
+	  .help = "leave the steps, Break its and protocol pages out of the lessons" },
+	{ .name = "no-demos", OPTION_FLAG(struct options, no_demos),
+	  .help = "leave out the demos, which take most of the time and space" },
 	{ 0 },
 };
 

@@ -124,6 +124,18 @@ static int unknown_option(const struct command *c, const char *word)
 	return cmd_usage(c, "there is no option %s", word);
 }
 
+static int store_option(const struct parser *p, const struct cmd_option *o, const char *value)
+{
+	void *member = (char *)p->ctx + o->field.offset;
+	if (o->field.type == OPTION_AS_NUMBER)
+		return cmd_number(p->c, o->name, value, o->field.min, o->field.max, member);
+	if (o->field.type == OPTION_AS_TEXT)
+		*(const char **)member = value;
+	else
+		*(bool *)member = true;
+	return 0;
+}
+
 static int take_with_value(struct parser *p, const struct cmd_option *o, const char *word, const char *attached)
 {
 	if (!o)
@@ -139,7 +151,9 @@ static int take_with_value(struct parser *p, const struct cmd_option *o, const c
 	const char *obstacle = value ? output_obstacle(o->output, value) : NULL;
 	if (obstacle)
 		return cmd_usage(p->c, "%s %s, so --%s will not write there; choose another name", value, obstacle, o->name);
-	return p->take(p->ctx, o, value) == 0 ? 0 : EXIT_USAGE;
+	if (o->field.type != OPTION_NOT_STORED && store_option(p, o, value) != 0)
+		return EXIT_USAGE;
+	return !p->take || p->take(p->ctx, o, value) == 0 ? 0 : EXIT_USAGE;
 }
 
 static int parse_option(struct parser *p)
@@ -348,5 +362,3 @@ const struct part *cmd_need_part(const struct command *c, const struct lab *lab,
 	buf_done(&all);
 	return NULL;
 }
-
-/* --- showing --- */

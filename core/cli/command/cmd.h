@@ -10,6 +10,20 @@
 #include "exit_status.h"
 #include "output_check.h"
 
+/* With one of the three macros in its row, cmd_parse stores an option in a member of the command's struct: a bool, a
+ * `const char *` or an int64_t. A member of another type does not compile. */
+struct option_field {
+	enum { OPTION_NOT_STORED, OPTION_AS_FLAG, OPTION_AS_TEXT, OPTION_AS_NUMBER } type;
+	size_t offset;
+	int64_t min, max;
+};
+
+#define OFFSET_OF_TYPED(owner, member, type) _Generic(((owner *)0)->member, type: offsetof(owner, member))
+#define OPTION_FLAG(owner, member) .field = { OPTION_AS_FLAG, OFFSET_OF_TYPED(owner, member, bool), 0, 0 }
+#define OPTION_TEXT(owner, member) .field = { OPTION_AS_TEXT, OFFSET_OF_TYPED(owner, member, const char *), 0, 0 }
+#define OPTION_NUMBER(owner, member, min, max) \
+	.field = { OPTION_AS_NUMBER, OFFSET_OF_TYPED(owner, member, int64_t), min, max }
+
 struct cmd_option {
 	const char *name;  /* long name without dashes; NULL ends the table */
 	char letter;       /* 0: none */
@@ -18,6 +32,7 @@ struct cmd_option {
 	const char *choices; /* for completion: "sim proc", "@labs", "@tests", "@parts", "@runs", "@files",
 	                      * "@folders", "@commands"; or NULL */
 	enum output_kind output; /* cmd_parse refuses a file that this kind of output must not replace */
+	struct option_field field;
 };
 
 /* What the keys of a screen do, for help and man page: out[n], owned by nobody. How many. */
@@ -42,10 +57,9 @@ struct command {
 
 extern const struct command *const all_commands[]; /* ended by NULL */
 
-/* Reads options by the command's own table. Calls take(ctx, option, value) for each (NULL: it has none); take
- * returns 0, or -1 after printing why not. What is left, in order, is in argv[0..*rest) afterwards; words after
- * "--" are in *after (NULL when there was no "--"). Returns 0, or EXIT_USAGE after printing. Handles --help itself
- * (returns -1). */
+/* Reads options by the command's own table. It stores each option that has a field in *ctx, and then calls
+ * take(ctx, option, value) for every option. take may be NULL; it returns 0, or another value after printing why not.
+ * What is left, in order, is in `word`. Returns 0, or EXIT_USAGE after printing. Handles --help itself (returns -1). */
 struct cmd_words {
 	char **word; /* borrowed from argv; the command's name is not among them */
 	int n;

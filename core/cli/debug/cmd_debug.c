@@ -36,17 +36,6 @@ struct session {
 	struct buf reason; /* why that step was chosen, if the user did not name it */
 };
 
-static int take_option(void *ctx, const struct cmd_option *option, const char *value)
-{
-	struct options *o = ctx;
-	if (strcmp(option->name, "at") == 0)
-		return cmd_number(&cmd_debug, option->name, value, 1, INT32_MAX, &o->at);
-	if (strcmp(option->name, "node") == 0)
-		o->node = value;
-	o->wait |= strcmp(option->name, "wait") == 0;
-	return 0;
-}
-
 /* --- where to stop --- */
 
 static int choose_event(struct session *s, int node, struct err *e)
@@ -238,7 +227,7 @@ static int run(int argc, char **argv)
 	struct cmd_words words;
 	struct workspace w;
 	struct err e = { "" };
-	int rc = cmd_parse(&cmd_debug, argc, argv, &words, take_option, &o);
+	int rc = cmd_parse(&cmd_debug, argc, argv, &words, NULL, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 1)
@@ -254,10 +243,12 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "node", .value = "NAME", .help = "the node to debug (default: the node of the event)" },
-	{ .name = "at", .value = "EVENT",
+	{ .name = "node", .value = "NAME", OPTION_TEXT(struct options, node),
+	  .help = "the node to debug (default: the node of the event)" },
+	{ .name = "at", .value = "EVENT", OPTION_NUMBER(struct options, at, 1, INT32_MAX),
 	  .help = "the event's number, as `dlab replay` shows it (default: the diagnosed or first cited step)" },
-	{ .name = "wait", .help = "start no debugger: wait before the event, so that an editor can attach" },
+	{ .name = "wait", OPTION_FLAG(struct options, wait),
+	  .help = "start no debugger: wait before the event, so that an editor can attach" },
 	{ 0 },
 };
 

@@ -74,7 +74,6 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		x->ask.most = (uint64_t)most;
 		return rc;
 	}
-	x->out = value;
 	return 0;
 }
 
@@ -163,7 +162,7 @@ static const struct cmd_option options[] = {
 	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg plot html player otlp edn",
 	  .help = "json, shiviz, mermaid, svg, plot, html, player, otlp or edn" },
 	{ .name = "output", .letter = 'o', .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
-	  .help = "write to FILE instead of stdout" },
+	  OPTION_TEXT(struct options, out), .help = "write to FILE instead of stdout" },
 	{ .name = "from", .value = "S", .help = "start S seconds into the run" },
 	{ .name = "to", .value = "S", .help = "stop S seconds into the run" },
 	{ .name = "node", .value = "NAME", .help = "only events that involve NAME (n2, c1, lin-kv); can be repeated" },

@@ -100,19 +100,6 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_word(o, &x->types, value);
 	if (strcmp(o->name, "not-type") == 0)
 		return take_word(o, &x->not_types, value);
-	if (strcmp(o->name, "around") == 0)
-		return cmd_number(&cmd_replay, o->name, value, 1, EVENTS_MAX, &x->around);
-	if (strcmp(o->name, "rows") == 0)
-		return cmd_number(&cmd_replay, o->name, value, 1, EVENTS_MAX, &x->rows);
-	if (strcmp(o->name, "width") == 0)
-		return cmd_number(&cmd_replay, o->name, value, WIDTH_MIN, WIDTH_MAX, &x->width);
-	x->evidence |= strcmp(o->name, "evidence") == 0;
-	x->story |= strcmp(o->name, "story") == 0;
-	x->steps |= strcmp(o->name, "steps") == 0;
-	x->all |= strcmp(o->name, "all") == 0;
-	x->raw |= strcmp(o->name, "raw") == 0;
-	x->json |= strcmp(o->name, "json") == 0;
-	x->again |= strcmp(o->name, "again") == 0;
 	return 0;
 }
 
@@ -868,19 +855,28 @@ static const struct cmd_option options[] = {
 	{ .name = "type", .value = "TYPE",
 	  .help = "only messages of this type, or events of this kind (state, timer, log); can be repeated" },
 	{ .name = "not-type", .value = "TYPE", .help = "hide this message type or event kind; can be repeated" },
-	{ .name = "around", .value = "SEQ", .help = "only the rows around event SEQ" },
-	{ .name = "rows", .value = "N", .help = "number of rows on each side of --around (default 20), or in total for "
+	{ .name = "around", .value = "SEQ", OPTION_NUMBER(struct options, around, 1, EVENTS_MAX),
+	  .help = "only the rows around event SEQ" },
+	{ .name = "rows", .value = "N", OPTION_NUMBER(struct options, rows, 1, EVENTS_MAX),
+	  .help = "number of rows on each side of --around (default 20), or in total for "
 		"--evidence or --steps (default 40)" },
-	{ .name = "steps", .help = "each node's inputs, with the function that handled them and its outputs. For a failure, "
+	{ .name = "steps", OPTION_FLAG(struct options, steps),
+	  .help = "each node's inputs, with the function that handled them and its outputs. For a failure, "
 		"the screen that matters comes first" },
-	{ .name = "story", .help = "one screen of the events that matter for a failure" },
-	{ .name = "evidence", .help = "only the events that the verdict cites, and their causes" },
-	{ .name = "all", .help = "show every event, including sends, timer settings, unchanged states, show reports "
+	{ .name = "story", OPTION_FLAG(struct options, story),
+	  .help = "one screen of the events that matter for a failure" },
+	{ .name = "evidence", OPTION_FLAG(struct options, evidence),
+	  .help = "only the events that the verdict cites, and their causes" },
+	{ .name = "all", OPTION_FLAG(struct options, all),
+	  .help = "show every event, including sends, timer settings, unchanged states, show reports "
 		"and every packet" },
-	{ .name = "raw", .help = "one plain line per event, for comparing runs with diff" },
-	{ .name = "json", .help = "one JSON object per event" },
-	{ .name = "width", .value = "N", .help = "output width in columns" },
-	{ .name = "again", .help = "repeat the run (sim only) and check that the events are identical" },
+	{ .name = "raw", OPTION_FLAG(struct options, raw),
+	  .help = "one plain line per event, for comparing runs with diff" },
+	{ .name = "json", OPTION_FLAG(struct options, json), .help = "one JSON object per event" },
+	{ .name = "width", .value = "N", OPTION_NUMBER(struct options, width, WIDTH_MIN, WIDTH_MAX),
+	  .help = "output width in columns" },
+	{ .name = "again", OPTION_FLAG(struct options, again),
+	  .help = "repeat the run (sim only) and check that the events are identical" },
 	{ 0 },
 };
 

@@ -50,14 +50,6 @@ struct shrinking {
 	struct turns turns;    /* of the last run that failed */
 };
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	struct options *x = ctx;
-	if (strcmp(o->name, "budget") == 0)
-		return cmd_number(&cmd_shrink, o->name, value, 0, BUDGET_MAX_S, &x->budget_s);
-	return cmd_number(&cmd_shrink, o->name, value, 1, WORKERS_MAX, &x->workers);
-}
-
 /* --- is there something to shrink --- */
 
 static int refuse(struct shrinking *s, const char *fmt, ...) PRINTF_LIKE(2, 3);
@@ -417,7 +409,7 @@ static int run(int argc, char **argv)
 	struct cmd_words words;
 	struct workspace w;
 	struct err e = { "" };
-	int rc = cmd_parse(&cmd_shrink, argc, argv, &words, take_option, &o);
+	int rc = cmd_parse(&cmd_shrink, argc, argv, &words, NULL, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 1)
@@ -444,9 +436,10 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "jobs", .letter = 'j', .value = "N",
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct options, workers, 1, WORKERS_MAX),
 	  .help = "number of parallel runs, one per core (default 1)" },
-	{ .name = "budget", .value = "SECONDS", .help = "processor time for the search (default 20; 0: no limit)" },
+	{ .name = "budget", .value = "SECONDS", OPTION_NUMBER(struct options, budget_s, 0, BUDGET_MAX_S),
+	  .help = "processor time for the search (default 20; 0: no limit)" },
 	{ 0 },
 };
 

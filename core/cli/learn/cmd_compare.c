@@ -64,22 +64,6 @@ struct compare {
 	size_t n;
 };
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	struct compare *c = ctx;
-	if (strcmp(o->name, "seeds") == 0)
-		return cmd_number(&cmd_compare, o->name, value, 1, COMPARISON_SEEDS_MAX, &c->seeds) == 0 ? 0 : -1;
-	if (strcmp(o->name, "nodes") == 0)
-		return cmd_number(&cmd_compare, o->name, value, 1, NODES_MAX, &c->nodes) == 0 ? 0 : -1;
-	if (strcmp(o->name, "json") == 0)
-		c->json = true;
-	else if (strcmp(o->name, "protocols") == 0)
-		c->protocols = value;
-	else
-		c->typed = value;
-	return 0;
-}
-
 /* --- measuring --- */
 
 /* What clients asked: in a test with a script everything, else what its generator made (and not the judge's reads). */
@@ -494,7 +478,7 @@ static int run(int argc, char **argv)
 	struct compare c = { .style = style_of(stdout) };
 	struct cmd_words words;
 	struct err e = { "" };
-	int rc = cmd_parse(&cmd_compare, argc, argv, &words, take_option, &c);
+	int rc = cmd_parse(&cmd_compare, argc, argv, &words, NULL, &c);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (c.protocols)
@@ -512,14 +496,15 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests",
+	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests", OPTION_TEXT(struct compare, typed),
 	  .help = "the test or part to compare (default: a passed test in which the designs differ)" },
-	{ .name = "protocols", .value = "GROUP", .choices = "consensus bft",
+	{ .name = "protocols", .value = "GROUP", .choices = "consensus bft", OPTION_TEXT(struct compare, protocols),
 	  .help = "compare the reference solutions of a group of labs with each other: consensus or bft" },
-	{ .name = "seeds", .value = "N",
+	{ .name = "seeds", .value = "N", OPTION_NUMBER(struct compare, seeds, 1, COMPARISON_SEEDS_MAX),
 	  .help = "with --protocols: the number of seeds (default: 5 for consensus, 1 for bft)" },
-	{ .name = "nodes", .value = "N", .help = "with --protocols: measure only this cluster size" },
-	{ .name = "json", .help = "with --protocols: print JSON" },
+	{ .name = "nodes", .value = "N", OPTION_NUMBER(struct compare, nodes, 1, NODES_MAX),
+	  .help = "with --protocols: measure only this cluster size" },
+	{ .name = "json", OPTION_FLAG(struct compare, json), .help = "with --protocols: print JSON" },
 	{ 0 },
 };
 

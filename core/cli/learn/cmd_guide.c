@@ -6,6 +6,7 @@
 #include "catalogue.h"
 #include "cmd.h"
 #include "course_view.h"
+#include "file_list.h"
 #include "guide.h"
 #include "guide_search.h"
 #include "lesson_rules.h"
@@ -44,29 +45,12 @@ static int take_language(struct options *x, const char *name)
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
-	if (strcmp(o->name, "search") == 0) {
-		x->search = value;
+	if (word_in(o->name, "search raw"))
 		return 0;
-	}
-	if (strcmp(o->name, "raw") == 0) {
-		x->raw = true;
-		return 0;
-	}
 	if (strcmp(o->name, "lang") == 0)
 		return take_language(x, value);
 	x->for_lab = o->name;
-	x->guided |= strcmp(o->name, "guided") == 0;
-	if (strcmp(o->name, "answer") == 0)
-		x->answer = value;
-	else if (strcmp(o->name, "answers") == 0)
-		x->view.answers = true;
-	else if (strcmp(o->name, "full") == 0)
-		x->view.unfolded = true;
-	else if (strcmp(o->name, "rule") == 0)
-		x->rules = value;
-	else if (strcmp(o->name, "protocol") == 0)
-		x->protocol = true;
-	else
+	if (word_in(o->name, "challenge guided"))
 		x->view.challenge = strcmp(o->name, "challenge") == 0;
 	if (!!x->answer + !!x->rules + x->protocol > 1)
 		return cmd_usage(&cmd_guide, "choose one of --answer, --rule and --protocol");
@@ -360,18 +344,22 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "search", .letter = 's', .value = "TEXT", .help = "search the lessons, the manual and the help" },
-	{ .name = "answer", .value = "QUESTION", .choices = "guess break",
+	{ .name = "search", .letter = 's', .value = "TEXT", OPTION_TEXT(struct options, search),
+	  .help = "search the lessons, the manual and the help" },
+	{ .name = "answer", .value = "QUESTION", .choices = "guess break", OPTION_TEXT(struct options, answer),
 	  .help = "show only the part's Guess (guess) or Break it (break), with its answer" },
-	{ .name = "answers", .help = "show the lesson with all its answers" },
-	{ .name = "full", .help = "open the lesson's folds, which have its formats, rules and limits" },
-	{ .name = "rule", .value = "N[,N...]", .help = "show only these rules of the lesson" },
-	{ .name = "protocol", .help = "show only the protocol's page: its state, messages, handlers and invariant" },
+	{ .name = "answers", OPTION_FLAG(struct options, view.answers), .help = "show the lesson with all its answers" },
+	{ .name = "full", OPTION_FLAG(struct options, view.unfolded),
+	  .help = "open the lesson's folds, which have its formats, rules and limits" },
+	{ .name = "rule", .value = "N[,N...]", OPTION_TEXT(struct options, rules),
+	  .help = "show only these rules of the lesson" },
+	{ .name = "protocol", OPTION_FLAG(struct options, protocol),
+	  .help = "show only the protocol's page: its state, messages, handlers and invariant" },
 	{ .name = "challenge", .help = "leave out the steps, Break its and protocol page (default in a challenge workspace)" },
-	{ .name = "guided", .help = "include them" },
+	{ .name = "guided", OPTION_FLAG(struct options, guided), .help = "include them" },
 	{ .name = "lang", .value = "LANGUAGE", .choices = "python c go javascript java rust all",
 	  .help = "show a lesson or the page sdk in this language, instead of the workspace's" },
-	{ .name = "raw", .help = "print the Markdown source" },
+	{ .name = "raw", OPTION_FLAG(struct options, raw), .help = "print the Markdown source" },
 	{ 0 },
 };
 

@@ -24,16 +24,6 @@ struct options {
 /* The hints on a lab's target are kept and shown like those of a test with this name. */
 static const struct test target_topic = { .id = "target" };
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	struct options *x = ctx;
-	if (strcmp(o->name, "level") == 0)
-		return cmd_number(&cmd_hint, o->name, value, 1, HINT_LEVELS_MAX, &x->level);
-	x->only_rule |= strcmp(o->name, "rule") == 0;
-	x->target |= strcmp(o->name, "target") == 0;
-	return 0;
-}
-
 static void print_hint(const struct topic *t, const struct hints *h, int level)
 {
 	struct style s = style_of(stdout);
@@ -225,7 +215,7 @@ static int run(int argc, char **argv)
 	struct cmd_words words;
 	struct workspace w;
 	struct err e;
-	int rc = cmd_parse(&cmd_hint, argc, argv, &words, take_option, &o);
+	int rc = cmd_parse(&cmd_hint, argc, argv, &words, NULL, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n < 1 || words.n > 2 || words.after)
@@ -249,10 +239,12 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "level", .letter = 'l', .value = "N",
+	{ .name = "level", .letter = 'l', .value = "N", OPTION_NUMBER(struct options, level, 1, HINT_LEVELS_MAX),
 	  .help = "show the test's hint N (1 gives away the least) instead of the next one" },
-	{ .name = "rule", .help = "show only the common causes and hints for the rule that the last run broke" },
-	{ .name = "target", .help = "show the hints for the lesson's \"Make it fast\" instead of a test's" },
+	{ .name = "rule", OPTION_FLAG(struct options, only_rule),
+	  .help = "show only the common causes and hints for the rule that the last run broke" },
+	{ .name = "target", OPTION_FLAG(struct options, target),
+	  .help = "show the hints for the lesson's \"Make it fast\" instead of a test's" },
 	{ 0 },
 };
 

@@ -37,22 +37,10 @@ struct options {
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
-	struct options *x = ctx;
-	if (strcmp(o->name, "add") == 0)
-		x->add = true;
-	else if (strcmp(o->name, "main-path") == 0)
-		x->main_path = true;
-	else if (strcmp(o->name, "challenge") == 0)
-		x->challenge = true;
-	else if (strcmp(o->name, "no-course") == 0)
-		x->no_course = true;
-	else if (strcmp(o->name, "course") == 0)
-		x->course = value;
-	else
-		x->language = value;
-	if (x->language && !language_find(x->language))
+	(void)ctx;
+	if (strcmp(o->name, "lang") == 0 && !language_find(value))
 		return cmd_usage(&cmd_new, "no starters for \"%s\": choose python, c, go, javascript, java, rust, "
-			"python-threads or goroutines. To use another language, put your own command in dlab.json", x->language);
+			"python-threads or goroutines. To use another language, put your own command in dlab.json", value);
 	return 0;
 }
 
@@ -428,15 +416,20 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "lang", .letter = 'l', .value = "LANGUAGE",
 	  .choices = "python c go javascript java rust python-threads goroutines rust-make",
+	  OPTION_TEXT(struct options, language),
 	  .help = "python (default), c, go, javascript, java or rust; python-threads and goroutines use no SDK; "
 		"javascript-commonjs uses require, and rust-make needs no Cargo. "
 		"With --add, the default is the workspace's language" },
-	{ .name = "course", .value = "DIR", .choices = "@folders",
+	{ .name = "course", .value = "DIR", .choices = "@folders", OPTION_TEXT(struct options, course),
 	  .help = "follow the instructor's course in this folder (default: the course installed with dlab, if any)" },
-	{ .name = "no-course", .help = "ignore the installed course, and include every lab" },
-	{ .name = "main-path", .help = "leave out the electives; `dlab next LAB` adds one when you want it" },
-	{ .name = "challenge", .help = "challenge mode: lessons and starters give the ideas and the contract, but no steps" },
-	{ .name = "add", .help = "add missing labs to an existing workspace; nothing is overwritten" },
+	{ .name = "no-course", OPTION_FLAG(struct options, no_course),
+	  .help = "ignore the installed course, and include every lab" },
+	{ .name = "main-path", OPTION_FLAG(struct options, main_path),
+	  .help = "leave out the electives; `dlab next LAB` adds one when you want it" },
+	{ .name = "challenge", OPTION_FLAG(struct options, challenge),
+	  .help = "challenge mode: lessons and starters give the ideas and the contract, but no steps" },
+	{ .name = "add", OPTION_FLAG(struct options, add),
+	  .help = "add missing labs to an existing workspace; nothing is overwritten" },
 	{ 0 },
 };
 

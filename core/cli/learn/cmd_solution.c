@@ -20,11 +20,7 @@ struct options {
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
-	if (strcmp(o->name, "anyway") == 0)
-		x->anyway = true;
-	else if (strcmp(o->name, "raw") == 0)
-		x->raw = true;
-	else if (!(x->language = language_find(value)))
+	if (strcmp(o->name, "lang") == 0 && !(x->language = language_find(value)))
 		return cmd_usage(&cmd_solution, "no solutions in \"%s\": choose python, c, go, javascript, java or rust",
 			value);
 	return 0;
@@ -206,10 +202,11 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "anyway", .help = "show it even if you have not passed every test" },
+	{ .name = "anyway", OPTION_FLAG(struct options, anyway), .help = "show it even if you have not passed every test" },
 	{ .name = "lang", .value = "LANGUAGE", .choices = "python c go javascript java rust",
 	  .help = "language (default: the workspace's)" },
-	{ .name = "raw", .help = "print the source files or the patch without formatting" },
+	{ .name = "raw", OPTION_FLAG(struct options, raw),
+	  .help = "print the source files or the patch without formatting" },
 	{ 0 },
 };
 

@@ -127,17 +127,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_settings(x->settings, value);
 	if (strcmp(o->name, "for") == 0)
 		return take_duration(&x->ms, value);
-	if (strcmp(o->name, "seed") == 0)
-		return cmd_number(&cmd_bench, o->name, value, 0, INT64_MAX, &x->seed);
-	if (strcmp(o->name, "jobs") == 0)
-		return cmd_number(&cmd_bench, o->name, value, 1, JOBS_MAX, &x->jobs);
-	if (strcmp(o->name, "test") == 0)
-		x->test = value;
 	if (strcmp(o->name, "plot") == 0)
 		return take_plot(&x->plot, value);
-	x->json |= strcmp(o->name, "json") == 0;
-	x->no_reference |= strcmp(o->name, "no-reference") == 0;
-	x->target |= strcmp(o->name, "target") == 0;
 	return 0;
 }
 
@@ -558,17 +549,19 @@ static const struct cmd_option options[] = {
 	  .help = "a fault that lasts while the nodes are measured, such as 'slow n2 5ms'; can be repeated" },
 	{ .name = "set", .value = "NAME=VALUE",
 	  .help = "a setting in the nodes' config, such as mode=chain for replication; can be repeated" },
-	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests",
+	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests", OPTION_TEXT(struct options, test),
 	  .help = "use the settings and clients of this test or part" },
 	{ .name = "for", .value = "TIME",
 	  .help = "measure each point for this much virtual time, such as 5s (default: 2s or 10,000 requests)" },
-	{ .name = "seed", .letter = 's', .value = "N", .help = "random seed (default 1)" },
-	{ .name = "jobs", .letter = 'j', .value = "N",
+	{ .name = "seed", .letter = 's', .value = "N", OPTION_NUMBER(struct options, seed, 0, INT64_MAX),
+	  .help = "random seed (default 1)" },
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct options, jobs, 1, JOBS_MAX),
 	  .help = "number of worker processes (default: one per core); does not affect the figures" },
-	{ .name = "target",
+	{ .name = "target", OPTION_FLAG(struct options, target),
 	  .help = "check the target of the lesson's \"Make it fast\"; a fast node also gets faults and all tests" },
-	{ .name = "no-reference", .help = "do not measure the reference solution beside your node" },
-	{ .name = "json", .help = "print the results as JSON" },
+	{ .name = "no-reference", OPTION_FLAG(struct options, no_reference),
+	  .help = "do not measure the reference solution beside your node" },
+	{ .name = "json", OPTION_FLAG(struct options, json), .help = "print the results as JSON" },
 	{ .name = "plot", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
 	  .help = "also draw throughput and latency as an SVG file" },
 	{ 0 },

@@ -39,20 +39,7 @@ static int take_model(struct options *x, const char *name)
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
-	struct options *x = ctx;
-	if (strcmp(o->name, "model") == 0)
-		return take_model(x, value);
-	if (strcmp(o->name, "consistency") == 0)
-		x->level = value;
-	else if (strcmp(o->name, "initial") == 0)
-		x->read.initial = value;
-	else if (strcmp(o->name, "html") == 0)
-		x->html = value;
-	else if (strcmp(o->name, "json") == 0)
-		x->json = true;
-	else
-		x->read.ignore_nil_reads = true;
-	return 0;
+	return strcmp(o->name, "model") == 0 ? take_model(ctx, value) : 0;
 }
 
 static int unknown_level(const struct ops_object *object, const char *name)
@@ -245,15 +232,18 @@ static const struct cmd_option options[] = {
 	  .help = "register, kv, append, list, set, counter, queue, lock, mutex, bank, kafka, txn, echo or unique-ids "
 		"(default: inferred)",
 	  .choices = "register kv append list set counter queue lock mutex bank kafka txn echo unique-ids" },
-	{ .name = "consistency", .letter = 'c', .value = "LEVEL",
+	{ .name = "consistency", .letter = 'c', .value = "LEVEL", OPTION_TEXT(struct options, level),
 	  .help = "check only this level, such as linearizable, causal or serializable",
 	  .choices = "linearizable sequential causal session eventual strict-serializable serializable snapshot-isolation "
 		"read-committed read-uncommitted strong-session-serializable strong-snapshot-isolation "
 		"strong-session-snapshot-isolation repeatable-read constant-total non-negative complete consistent echoed unique" },
-	{ .name = "initial", .value = "VALUE", .help = "the initial value of a register or counter, or a bank's total" },
-	{ .name = "ignore-nil-reads", .help = "let a register read of nil match any value, as Knossos does" },
-	{ .name = "json", .help = "print the verdicts and their witnesses as JSON" },
+	{ .name = "initial", .value = "VALUE", OPTION_TEXT(struct options, read.initial),
+	  .help = "the initial value of a register or counter, or a bank's total" },
+	{ .name = "ignore-nil-reads", OPTION_FLAG(struct options, read.ignore_nil_reads),
+	  .help = "let a register read of nil match any value, as Knossos does" },
+	{ .name = "json", OPTION_FLAG(struct options, json), .help = "print the verdicts and their witnesses as JSON" },
 	{ .name = "html", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	  OPTION_TEXT(struct options, html),
 	  .help = "also write a page with a timeline that marks the witness (- is stdout)" },
 	{ 0 },
 };

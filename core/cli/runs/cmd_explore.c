@@ -7,6 +7,7 @@
 #include "explore_report.h"
 #include "explore_session.h"
 #include "fallback.h"
+#include "file_list.h"
 #include "node_choice.h"
 #include "report.h"
 #include "server_lab.h"
@@ -61,37 +62,15 @@ static int take_skip(struct options *x, const char *value)
 	return skip_parse(&x->skip, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_explore, "--skip: %s", e.text);
 }
 
-static int take_search_option(struct options *x, const struct cmd_option *o, const char *value)
-{
-	x->search_option = o->name;
-	x->restarts |= strcmp(o->name, "restart") == 0;
-	x->no_storms |= strcmp(o->name, "no-storms") == 0;
-	if (strcmp(o->name, "depth") == 0)
-		return cmd_number(&cmd_explore, o->name, value, 1, EXPLORE_DEPTH_MAX, &x->depth);
-	return strcmp(o->name, "for") == 0 ? take_duration(value, &x->limit_ms) : 0;
-}
-
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
-	if (strcmp(o->name, "jobs") == 0)
-		return cmd_number(&cmd_explore, o->name, value, 1, JOBS_MAX, &x->jobs);
-	if (strcmp(o->name, "seed") == 0)
-		return cmd_number(&cmd_explore, o->name, value, 0, INT64_MAX / 2, &x->seed);
-	if (strcmp(o->name, "first") == 0)
-		return cmd_number(&cmd_explore, o->name, value, 0, 1, &x->first);
+	if (word_in(o->name, "for depth no-storms restart"))
+		x->search_option = o->name;
+	if (strcmp(o->name, "for") == 0)
+		return take_duration(value, &x->limit_ms);
 	if (strcmp(o->name, "skip") == 0)
 		return take_skip(x, value);
-	if (strcmp(o->name, "schedule") == 0)
-		x->schedule = value;
-	else if (strcmp(o->name, "json") == 0)
-		x->json = value;
-	else if (strcmp(o->name, "verbose") == 0)
-		x->verbose = true;
-	else if (strcmp(o->name, "no-shrink") == 0)
-		x->no_shrink = true;
-	else
-		return take_search_option(x, o, value);
 	return 0;
 }
 
@@ -356,23 +335,27 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "for", .value = "TIME", .help = "stop after this long, such as 90s, 10m or 8h (default 10m)" },
-	{ .name = "depth", .value = "N", .choices = "1 2",
+	{ .name = "depth", .value = "N", .choices = "1 2", OPTION_NUMBER(struct options, depth, 1, EXPLORE_DEPTH_MAX),
 	  .help = "also stop when all schedules with up to N faults have run: 1 or 2" },
-	{ .name = "no-storms", .help = "run only the enumerated schedules, without randomized fault tests" },
-	{ .name = "restart", .help = "ignore the saved search and start over" },
-	{ .name = "jobs", .letter = 'j', .value = "N",
+	{ .name = "no-storms", OPTION_FLAG(struct options, no_storms),
+	  .help = "run only the enumerated schedules, without randomized fault tests" },
+	{ .name = "restart", OPTION_FLAG(struct options, restarts), .help = "ignore the saved search and start over" },
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct options, jobs, 1, JOBS_MAX),
 	  .help = "number of worker processes (default: one per core); does not affect the result" },
-	{ .name = "seed", .letter = 's', .value = "N",
+	{ .name = "seed", .letter = 's', .value = "N", OPTION_NUMBER(struct options, seed, 0, INT64_MAX / 2),
 	  .help = "the seed of the workloads; each has other requests and latencies (default 1)" },
-	{ .name = "first", .value = "N", .choices = "0 1", .help = "number of the first node, 0 or 1 (default 1)" },
-	{ .name = "schedule", .value = "SCHEDULE", .help = "run only this schedule, as printed in a verdict" },
+	{ .name = "first", .value = "N", .choices = "0 1", OPTION_NUMBER(struct options, first, 0, 1),
+	  .help = "number of the first node, 0 or 1 (default 1)" },
+	{ .name = "schedule", .value = "SCHEDULE", OPTION_TEXT(struct options, schedule),
+	  .help = "run only this schedule, as printed in a verdict" },
 	{ .name = "skip", .value = "LIST",
 	  .help = "with --schedule: skip these operations and faults, as printed by `dlab shrink`" },
-	{ .name = "verbose", .letter = 'v', .help = "print the whole verdict, and find the faults that it depends on" },
-	{ .name = "no-shrink",
+	{ .name = "verbose", .letter = 'v', OPTION_FLAG(struct options, verbose),
+	  .help = "print the whole verdict, and find the faults that it depends on" },
+	{ .name = "no-shrink", OPTION_FLAG(struct options, no_shrink),
 	  .help = "with -v or --json: do not search for the faults that a failure depends on (or set DLAB_NO_SHRINK=1)" },
 	{ .name = "json", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
-	  .help = "write the results as JSON (- is stdout)" },
+	  OPTION_TEXT(struct options, json), .help = "write the results as JSON (- is stdout)" },
 	{ 0 },
 };
 

@@ -91,42 +91,10 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_scenario(x, value);
 	if (strcmp(o->name, "diagnose") == 0)
 		return take_diagnose(x, value);
-	if (strcmp(o->name, "fabric") == 0)
-		x->fabric = value;
-	else if (strcmp(o->name, "image") == 0)
-		x->image = value;
-	else if (strcmp(o->name, "json") == 0)
-		x->file[FORM_JSON] = value;
-	else if (strcmp(o->name, "junit") == 0)
-		x->file[FORM_JUNIT] = value;
-	else if (strcmp(o->name, "html") == 0)
-		x->file[FORM_HTML] = value;
-	else if (strcmp(o->name, "check-determinism") == 0)
-		x->check_determinism = true;
-	else if (strcmp(o->name, "keep") == 0)
-		x->keep_all = true;
-	else if (strcmp(o->name, "box") == 0)
-		x->box = true;
-	else if (strcmp(o->name, "first-failure") == 0)
-		x->first_failure = true;
-	else if (strcmp(o->name, "brief") == 0)
-		x->brief = true;
-	else if (strcmp(o->name, "verbose") == 0)
-		x->verbose = true;
-	else if (strcmp(o->name, "no-shrink") == 0)
-		x->no_shrink = true;
-	else if (strcmp(o->name, "skip") == 0)
+	if (strcmp(o->name, "skip") == 0)
 		return take_skip(x, value);
 	x->seed_given |= strcmp(o->name, "seed") == 0;
 	x->seeds_given |= strcmp(o->name, "seeds") == 0;
-	if (strcmp(o->name, "seed") == 0)
-		return cmd_number(&cmd_test, o->name, value, 0, INT64_MAX / 2, &x->seed);
-	else if (strcmp(o->name, "first") == 0)
-		return cmd_number(&cmd_test, o->name, value, 0, 1, &x->first);
-	else if (strcmp(o->name, "seeds") == 0)
-		return cmd_number(&cmd_test, o->name, value, 1, SEEDS_MAX, &x->seeds);
-	else if (strcmp(o->name, "jobs") == 0)
-		return cmd_number(&cmd_test, o->name, value, 1, JOBS_MAX, &x->jobs);
 	return 0;
 }
 
@@ -945,42 +913,47 @@ static const struct cmd_option options[] = {
 	{ .name = "scenario", .value = "FILE", .choices = "@files",
 	  .help = "run this scenario instead of the lab's tests (see `dlab guide scenarios`); can be repeated" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "sim proc docker",
+	  OPTION_TEXT(struct options, fabric),
 	  .help = "sim (virtual time, deterministic; default), proc (real time; default for the sockets lab without --box) "
 		"or docker (containers, real network)" },
-	{ .name = "image", .value = "IMAGE",
+	{ .name = "image", .value = "IMAGE", OPTION_TEXT(struct options, image),
 	  .help = "docker: run the nodes in this image (default: dlab's Debian image with Python)" },
-	{ .name = "seed", .letter = 's', .value = "N",
+	{ .name = "seed", .letter = 's', .value = "N", OPTION_NUMBER(struct options, seed, 0, INT64_MAX / 2),
 	  .help = "the first seed; the same seed gives the same run on sim (default 1)" },
-	{ .name = "seeds", .letter = 'n', .value = "N",
+	{ .name = "seeds", .letter = 'n', .value = "N", OPTION_NUMBER(struct options, seeds, 1, SEEDS_MAX),
 	  .help = "number of consecutive seeds to run (default 1). Randomized fault tests run 500, "
 		"and fewer only together with --test; then they earn no points" },
-	{ .name = "first", .value = "N", .choices = "0 1",
+	{ .name = "first", .value = "N", .choices = "0 1", OPTION_NUMBER(struct options, first, 0, 1),
 	  .help = "number of the first node, 0 or 1 (default 1; nodes written for Maelstrom may expect n0)" },
-	{ .name = "jobs", .letter = 'j', .value = "N",
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct options, jobs, 1, JOBS_MAX),
 	  .help = "number of worker processes (default: one per core on sim without --box, otherwise 1)" },
-	{ .name = "box",
+	{ .name = "box", OPTION_FLAG(struct options, box),
 	  .help = "run each node in a sandbox that exposes only system programs and the node's folder" },
-	{ .name = "check-determinism", .help = "run each seed twice and report the first event that differs" },
+	{ .name = "check-determinism", OPTION_FLAG(struct options, check_determinism),
+	  .help = "run each seed twice and report the first event that differs" },
 	{ .name = "skip", .value = "LIST",
 	  .help = "skip these operations and faults, as printed by `dlab shrink`: 0-7,9-" },
-	{ .name = "first-failure", .letter = 'x', .help = "stop at the first run that does not pass" },
-	{ .name = "brief", .help = "for each failure, show only what was expected, what happened, and a hint" },
-	{ .name = "verbose", .letter = 'v',
+	{ .name = "first-failure", .letter = 'x', OPTION_FLAG(struct options, first_failure),
+	  .help = "stop at the first run that does not pass" },
+	{ .name = "brief", OPTION_FLAG(struct options, brief),
+	  .help = "for each failure, show only what was expected, what happened, and a hint" },
+	{ .name = "verbose", .letter = 'v', OPTION_FLAG(struct options, verbose),
 	  .help = "print every failure in full, with the faults that it depends on, and every measure and warning" },
-	{ .name = "no-shrink",
+	{ .name = "no-shrink", OPTION_FLAG(struct options, no_shrink),
 	  .help = "with -v or a report file: do not search for the faults that a failure depends on "
 		"(or set DLAB_NO_SHRINK=1)" },
 	{ .name = "diagnose", .value = "WHEN", .choices = "always safety never",
 	  .help = "when to look for a failure's source lines and memory errors: always (default), safety (if a safety "
 		"property is violated) or never" },
-	{ .name = "keep", .help = "with --seeds: also keep the run files of passing runs" },
+	{ .name = "keep", OPTION_FLAG(struct options, keep_all),
+	  .help = "with --seeds: also keep the run files of passing runs" },
 	{ .name = "watch", .letter = 'w', .help = "follow the test in the dashboard, which stops at a failure" },
 	{ .name = "json", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
-	  .help = "write the results as JSON (- is stdout)" },
+	  OPTION_TEXT(struct options, file[FORM_JSON]), .help = "write the results as JSON (- is stdout)" },
 	{ .name = "junit", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
-	  .help = "write the results as JUnit XML (- is stdout)" },
+	  OPTION_TEXT(struct options, file[FORM_JUNIT]), .help = "write the results as JUnit XML (- is stdout)" },
 	{ .name = "html", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
-	  .help = "write the results as an HTML page (- is stdout)" },
+	  OPTION_TEXT(struct options, file[FORM_HTML]), .help = "write the results as an HTML page (- is stdout)" },
 	{ 0 },
 };
 

@@ -34,22 +34,6 @@ struct options {
 	bool why;
 };
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	struct options *x = ctx;
-	if (strcmp(o->name, "seed") == 0)
-		return cmd_number(&cmd_warp, o->name, value, 0, INT64_MAX - SEEDS_MAX, &x->seed);
-	if (strcmp(o->name, "seeds") == 0)
-		return cmd_number(&cmd_warp, o->name, value, 1, SEEDS_MAX, &x->seeds);
-	if (strcmp(o->name, "why") == 0)
-		return x->why = true, 0;
-	if (strcmp(o->name, "slow") == 0)
-		return cmd_number(&cmd_warp, o->name, value, 1, SLOWNESS_MOST, &x->slowness);
-	if (strcmp(o->name, "jobs") == 0)
-		return cmd_number(&cmd_warp, o->name, value, 1, WORKERS_MAX, &x->workers);
-	return cmd_number(&cmd_warp, o->name, value, 1, LIMIT_MOST_S, &x->limit_s);
-}
-
 /* --- one run --- */
 
 enum how { HOW_ENDED, HOW_STUCK, HOW_LATE };
@@ -347,7 +331,7 @@ static int run(int argc, char **argv)
 	struct options o = { .seed = 1, .seeds = 1, .workers = 1, .limit_s = LIMIT_S, .slowness = 1 };
 	struct cmd_words words;
 	struct err e = { "" };
-	int rc = cmd_parse(&cmd_warp, argc, argv, &words, take_option, &o);
+	int rc = cmd_parse(&cmd_warp, argc, argv, &words, NULL, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 0 || !words.after || !words.after[0])
@@ -358,13 +342,18 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "seed", .letter = 's', .value = "N", .help = "random seed, or the first seed with --seeds (default 1)" },
-	{ .name = "seeds", .value = "N", .help = "try N seeds and show the first failure" },
-	{ .name = "jobs", .letter = 'j', .value = "N",
+	{ .name = "seed", .letter = 's', .value = "N", OPTION_NUMBER(struct options, seed, 0, INT64_MAX - SEEDS_MAX),
+	  .help = "random seed, or the first seed with --seeds (default 1)" },
+	{ .name = "seeds", .value = "N", OPTION_NUMBER(struct options, seeds, 1, SEEDS_MAX),
+	  .help = "try N seeds and show the first failure" },
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct options, workers, 1, WORKERS_MAX),
 	  .help = "run N seeds in parallel (default 1); the result does not depend on N" },
-	{ .name = "why", .help = "rerun a failure to find the two threads whose order causes it" },
-	{ .name = "slow", .value = "N", .help = "simulate a CPU that is N times slower; Go only (default 1)" },
-	{ .name = "limit", .value = "S", .help = "stop after S seconds of virtual time (default 14400)" },
+	{ .name = "why", OPTION_FLAG(struct options, why),
+	  .help = "rerun a failure to find the two threads whose order causes it" },
+	{ .name = "slow", .value = "N", OPTION_NUMBER(struct options, slowness, 1, SLOWNESS_MOST),
+	  .help = "simulate a CPU that is N times slower; Go only (default 1)" },
+	{ .name = "limit", .value = "S", OPTION_NUMBER(struct options, limit_s, 1, LIMIT_MOST_S),
+	  .help = "stop after S seconds of virtual time (default 14400)" },
 	{ 0 },
 };
 

@@ -36,13 +36,6 @@ struct check {
 	bool is_cited[RULES_MAX]; /* by the verdict of a wrong node */
 };
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	struct check *c = ctx;
-	bool seeds = strcmp(o->name, "seeds") == 0;
-	return cmd_number(&cmd_check_lab, o->name, value, 1, seeds ? 100000 : 64, seeds ? &c->seeds : &c->workers);
-}
-
 /* --- reporting --- */
 
 static void PRINTF_LIKE(3, 4) say(struct check *c, bool good, const char *fmt, ...)
@@ -369,7 +362,7 @@ static int run(int argc, char **argv)
 {
 	struct check c = { .workers = jobs_cores(), .style = style_of(stdout) };
 	struct cmd_words words;
-	int rc = cmd_parse(&cmd_check_lab, argc, argv, &words, take_option, &c);
+	int rc = cmd_parse(&cmd_check_lab, argc, argv, &words, NULL, &c);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n != 1)
@@ -388,8 +381,10 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "seeds", .value = "N", .help = "try at least N seeds of each test" },
-	{ .name = "jobs", .letter = 'j', .value = "N", .help = "run N seeds at a time (default: one for each core)" },
+	{ .name = "seeds", .value = "N", OPTION_NUMBER(struct check, seeds, 1, 100000),
+	  .help = "try at least N seeds of each test" },
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct check, workers, 1, 64),
+	  .help = "run N seeds at a time (default: one for each core)" },
 	{ 0 },
 };
 

@@ -185,7 +185,7 @@ static int run(int argc, char **argv)
 {
 	struct cmd_words words;
 	struct course_package_options o = { 0 };
-	int rc = cmd_parse(&cmd_course, argc, argv, &words, course_package_take_option, &o);
+	int rc = cmd_parse(&cmd_course, argc, argv, &words, NULL, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	const char *action = words.n ? words.word[0] : "", *folder = words.n > 1 ? words.word[1] : NULL;

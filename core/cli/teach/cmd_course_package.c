@@ -22,21 +22,15 @@ enum { SEEDS_MAX = 100000 };
 
 const struct cmd_option course_package_options[] = {
 	{ .name = "out", .letter = 'o', .value = "DIR", .choices = "@folders",
-	  .help = "package: the output folder (default packages)" },
-	{ .name = "url", .value = "URL", .help = "package: where GitHub and Classroom 50 download the students' package" },
-	{ .name = "rubric", .value = "FILE", .choices = "@files",
+	  OPTION_TEXT(struct course_package_options, out), .help = "package: the output folder (default packages)" },
+	{ .name = "url", .value = "URL", OPTION_TEXT(struct course_package_options, url),
+	  .help = "package: where GitHub and Classroom 50 download the students' package" },
+	{ .name = "rubric", .value = "FILE", .choices = "@files", OPTION_TEXT(struct course_package_options, rubric),
 	  .help = "package: the rubric (default: the course's grade.json, if it exists)" },
-	{ .name = "seeds", .value = "N", .help = "package: the autograders' runs per directed test (default 3)" },
+	{ .name = "seeds", .value = "N", OPTION_TEXT(struct course_package_options, seeds),
+	  .help = "package: the autograders' runs per directed test (default 3)" },
 	{ 0 },
 };
-
-int course_package_take_option(void *options, const struct cmd_option *option, const char *value)
-{
-	struct course_package_options *o = options;
-	const char **fields[] = { &o->out, &o->url, &o->rubric, &o->seeds };
-	*fields[option - course_package_options] = value;
-	return 0;
-}
 
 struct packaging {
 	struct course *course; /* owned; its arena holds the paths */

@@ -9,9 +9,8 @@ struct course_package_options {
 	const char *out, *url, *rubric, *seeds;
 };
 
+/* cmd_parse stores them in the struct above. */
 extern const struct cmd_option course_package_options[];
-/* For cmd_parse; `options` is the struct above. */
-int course_package_take_option(void *options, const struct cmd_option *, const char *value);
 /* Returns the exit status. Errors are printed in the name of `command`. */
 int cmd_course_package(const struct command *, const char *folder, const struct course_package_options *);
 

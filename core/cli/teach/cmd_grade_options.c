@@ -165,9 +165,6 @@ int grade_take_option(void *ctx, const struct cmd_option *option, const char *va
 		buf_str(&o->read, " --single");
 	if (word_in(option->name, "undo join remove"))
 		return take_amendment(o, option->name, value);
-	o->list_runs |= strcmp(option->name, "runs") == 0;
-	o->yes |= strcmp(option->name, "yes") == 0;
-	o->verbose |= strcmp(option->name, "verbose") == 0;
 	o->seeds_given |= strcmp(option->name, "seeds") == 0;
 	if (strcmp(option->name, "confirm") == 0)
 		return take_confirm(o, value);
@@ -179,47 +176,14 @@ int grade_take_option(void *ctx, const struct cmd_option *option, const char *va
 		return take_regrade(o, value);
 	if (strcmp(option->name, "forget") == 0)
 		return take_forget(o, value);
-	o->merge |= strcmp(option->name, "merge") == 0;
-	o->dry_run |= strcmp(option->name, "dry-run") == 0;
-	o->single |= strcmp(option->name, "single") == 0;
 	if (strcmp(option->name, "labs") == 0)
 		buf_printf(&o->lab_names, "%s,", value);
 	if (strcmp(option->name, "scenario") == 0)
 		return take_scenario(o, value);
-	if (strcmp(option->name, "seeds") == 0)
-		return cmd_number(&cmd_grade, option->name, value, 1, SEEDS_MAX, &o->seeds);
-	if (strcmp(option->name, "storms") == 0)
-		return cmd_number(&cmd_grade, option->name, value, 1, RUBRIC_STORMS_MAX, &o->storms);
-	if (strcmp(option->name, "storm-time") == 0)
-		return cmd_number(&cmd_grade, option->name, value, 1, DAY_S, &o->storm_time_s);
 	if (strcmp(option->name, "seed") == 0)
 		return take_seed(o, value);
-	if (strcmp(option->name, "slurm") == 0)
-		return cmd_number(&cmd_grade, option->name, value, 1, PARTS_MAX, &o->slurm);
-	if (strcmp(option->name, "jobs") == 0)
-		return cmd_number(&cmd_grade, option->name, value, 1, JOBS_MAX, &o->jobs);
 	if (strcmp(option->name, "box") == 0)
 		return take_box(o, value);
-	if (strcmp(option->name, "image") == 0)
-		o->image = value;
-	else if (strcmp(option->name, "out") == 0)
-		o->out = value;
-	else if (strcmp(option->name, "rubric") == 0)
-		o->rubric = value;
-	else if (strcmp(option->name, "push") == 0)
-		o->push = value;
-	else if (strcmp(option->name, "roster") == 0)
-		o->roster = value;
-	else if (strcmp(option->name, "assignment") == 0)
-		o->assignment = value;
-	else if (strcmp(option->name, "course") == 0)
-		o->course_folder = value;
-	else if (strcmp(option->name, "times") == 0)
-		o->times = value;
-	else if (strcmp(option->name, "adjust") == 0)
-		o->adjust = value;
-	else if (strcmp(option->name, "history") == 0)
-		o->history = value;
 	return 0;
 }
 
@@ -303,36 +267,40 @@ int grade_check_options(const struct grade_options *o)
 }
 
 const struct cmd_option grade_option_table[] = {
-	{ .name = "course", .value = "DIR", .choices = "@folders",
+	{ .name = "course", .value = "DIR", .choices = "@folders", OPTION_TEXT(struct grade_options, course_folder),
 	  .help = "take the assignments, tests, points and due dates from this course folder" },
 	{ .name = "labs", .letter = 'l', .value = "LAB,...", .choices = "@labs",
 	  .help = "the labs to grade; with --course, its assignments" },
-	{ .name = "roster", .value = "FILE", .choices = "@files",
+	{ .name = "roster", .value = "FILE", .choices = "@files", OPTION_TEXT(struct grade_options, roster),
 	  .help = "read student IDs from the platform's gradebook, roster or grading worksheet (CSV)" },
-	{ .name = "out", .letter = 'o', .value = "DIR", .choices = "@folders",
+	{ .name = "out", .letter = 'o', .value = "DIR", .choices = "@folders", OPTION_TEXT(struct grade_options, out),
 	  .help = "the output folder (default grades)" },
-	{ .name = "dry-run", .help = "list the students, their commands and all repairs, without running any test" },
-	{ .name = "push", .value = "URL",
+	{ .name = "dry-run", OPTION_FLAG(struct grade_options, dry_run),
+	  .help = "list the students, their commands and all repairs, without running any test" },
+	{ .name = "push", .value = "URL", OPTION_TEXT(struct grade_options, push),
 	  .help = "send scores and pages to the Canvas assignment " CANVAS_URL_FORM ", with $CANVAS_TOKEN" },
-	{ .name = "times", .value = "FILE", .choices = "@files",
+	{ .name = "times", .value = "FILE", .choices = "@files", OPTION_TEXT(struct grade_options, times),
 	  .help = "with --course, times of submission or days late (CSV), or the URL of the Canvas assignment" },
-	{ .name = "adjust", .value = "FILE", .choices = "@files",
+	{ .name = "adjust", .value = "FILE", .choices = "@files", OPTION_TEXT(struct grade_options, adjust),
 	  .help = "record regrades of tests, your own points, waivers and excuses, each with a reason (CSV)" },
-	{ .name = "rubric", .value = "FILE", .choices = "@files",
+	{ .name = "rubric", .value = "FILE", .choices = "@files", OPTION_TEXT(struct grade_options, rubric),
 	  .help = "weights of labs and tests, and late deductions (default grade.json, if it exists)" },
-	{ .name = "assignment", .value = "NAME",
+	{ .name = "assignment", .value = "NAME", OPTION_TEXT(struct grade_options, assignment),
 	  .help = "in canvas.csv and moodle.csv, write the total in one column with this name" },
 	{ .name = "regrade", .value = "NAME", .help = "test this submission again, even if it is unchanged (repeatable)" },
-	{ .name = "yes",
+	{ .name = "yes", OPTION_FLAG(struct grade_options, yes),
 	  .help = "confirm a download that looks wrong, or --remove; on its own, export all scores that were held back" },
 	{ .name = "confirm", .value = "CODE[:STUDENT]",
 	  .help = "export the scores that were held back with this code, or only one student's (repeatable)" },
-	{ .name = "verbose", .letter = 'v', .help = "also print each repair and routine notice" },
-	{ .name = "runs",
+	{ .name = "verbose", .letter = 'v', OPTION_FLAG(struct grade_options, verbose),
+	  .help = "also print each repair and routine notice" },
+	{ .name = "runs", OPTION_FLAG(struct grade_options, list_runs),
 	  .help = "list the gradebook's runs: when, by whom, what each read and how many scores it changed" },
-	{ .name = "history", .value = "STUDENT", .help = "show a student's attempts, adjustments and changes of score" },
+	{ .name = "history", .value = "STUDENT", OPTION_TEXT(struct grade_options, history),
+	  .help = "show a student's attempts, adjustments and changes of score" },
 	{ .name = "undo", .value = "RUN", .help = "take back the run with this number, and list the scores that change" },
-	{ .name = "merge", .help = "merge the output folders given as arguments into DIR" },
+	{ .name = "merge", OPTION_FLAG(struct grade_options, merge),
+	  .help = "merge the output folders given as arguments into DIR" },
 	{ .name = "join", .value = "OLD,NEW", .help = "record that these two IDs or email addresses are one student" },
 	{ .name = "remove", .value = "STUDENT",
 	  .help = "delete all of a student's data; without --yes, only show the effect" },
@@ -340,22 +308,24 @@ const struct cmd_option grade_option_table[] = {
 	  .help = "drop the roster, rubric, times, adjustments or assignment that earlier runs gave for --labs" },
 	{ .name = "scenario", .value = "FILE", .choices = "@files",
 	  .help = "also grade with this test of your own (see `dlab guide scenarios`); can be repeated" },
-	{ .name = "single", .help = "treat each argument as one submission, never as a class" },
-	{ .name = "seeds", .letter = 'n', .value = "N",
+	{ .name = "single", OPTION_FLAG(struct grade_options, single),
+	  .help = "treat each argument as one submission, never as a class" },
+	{ .name = "seeds", .letter = 'n', .value = "N", OPTION_NUMBER(struct grade_options, seeds, 1, SEEDS_MAX),
 	  .help = "runs per directed test, all of which must pass (default 3)" },
-	{ .name = "storms", .value = "N",
+	{ .name = "storms", .value = "N", OPTION_NUMBER(struct grade_options, storms, 1, RUBRIC_STORMS_MAX),
 	  .help = "runs per randomized fault test (default: the rubric's number, or else 500)" },
-	{ .name = "storm-time", .value = "SECONDS",
+	{ .name = "storm-time", .value = "SECONDS", OPTION_NUMBER(struct grade_options, storm_time_s, 1, DAY_S),
 	  .help = "for autograders: run storms last, and beyond the first 50 only until a submission has taken this long" },
 	{ .name = "seed", .letter = 's', .value = "N",
 	  .help = "derive the tests' seeds from N (default: a random number, stored in grades.db)" },
-	{ .name = "jobs", .letter = 'j', .value = "N",
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct grade_options, jobs, 1, JOBS_MAX),
 	  .help = "submissions to grade in parallel (default: one per core, or one per Slurm job)" },
 	{ .name = "box", .value = "KIND", .choices = "auto docker none",
 	  .help = "how to isolate submissions: auto (the sandbox; default), docker (containers, in real time) or none" },
-	{ .name = "image", .value = "IMAGE",
+	{ .name = "image", .value = "IMAGE", OPTION_TEXT(struct grade_options, image),
 	  .help = "with --box docker, the image to build and run in (default: dlab's own for each language)" },
-	{ .name = "slurm", .value = "N", .help = "grade in N Slurm jobs, wait for them, and merge the results" },
+	{ .name = "slurm", .value = "N", OPTION_NUMBER(struct grade_options, slurm, 1, PARTS_MAX),
+	  .help = "grade in N Slurm jobs, wait for them, and merge the results" },
 	{ .name = "shard", .value = "I/N", .help = "grade only shard I of N; give each shard its own --out" },
 	{ .name = "package", .value = "KIND", .choices = PACKAGE_KINDS,
 	  .help = "instead of grading, write a Gradescope autograder (gradescope) or a GitHub workflow (actions). "

@@ -29,17 +29,6 @@ struct cleaning {
 	int things, failures;
 };
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	struct cleaning *c = ctx;
-	(void)value;
-	if (strcmp(o->name, "all") == 0)
-		c->all = true;
-	else
-		c->dry = true;
-	return 0;
-}
-
 static void print_bytes(int64_t n)
 {
 	if (n < 1024 * 1024)
@@ -260,7 +249,7 @@ static int run(int argc, char **argv)
 	struct cmd_words words;
 	struct workspace w;
 	struct err e;
-	int rc = cmd_parse(&cmd_clean, argc, argv, &words, take_option, &c);
+	int rc = cmd_parse(&cmd_clean, argc, argv, &words, NULL, &c);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 0 || words.after)
@@ -284,8 +273,9 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "all", .letter = 'a', .help = "also delete your progress and hint history" },
-	{ .name = "dry-run", .letter = 'n', .help = "only show what would be removed" },
+	{ .name = "all", .letter = 'a', OPTION_FLAG(struct cleaning, all),
+	  .help = "also delete your progress and hint history" },
+	{ .name = "dry-run", .letter = 'n', OPTION_FLAG(struct cleaning, dry), .help = "only show what would be removed" },
 	{ 0 },
 };
 

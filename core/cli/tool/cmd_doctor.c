@@ -457,14 +457,6 @@ static void check_workspace(struct checkup *c)
 
 /* --- */
 
-static int take_option(void *ctx, const struct cmd_option *o, const char *value)
-{
-	(void)ctx;
-	(void)o;
-	(void)value;
-	return 0;
-}
-
 static void check_all(struct checkup *c)
 {
 	check_sim(c);
@@ -493,7 +485,7 @@ static int run(int argc, char **argv)
 	struct checkup c = { .style = style_of(stdout) };
 	struct cmd_words words;
 	struct err e;
-	int rc = cmd_parse(&cmd_doctor, argc, argv, &words, take_option, &c);
+	int rc = cmd_parse(&cmd_doctor, argc, argv, &words, NULL, NULL);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 0 || words.after)
