@@ -293,6 +293,7 @@ static void flush_backlog(struct fabric *f, int node)
 static void write_line(struct fabric *f, int node, struct slice line)
 {
 	struct proc_node *n = &f->node[node];
+	assert(n->child.pid && n->backlog_at <= n->backlog.n);
 	if (n->backlog.n > n->backlog_at) {
 		if (n->backlog.n - n->backlog_at > BACKLOG_MAX) {
 			end_with_reason(f, node, EXIT_NOT_READING);
@@ -466,14 +467,14 @@ static void deliver_due(struct fabric *f)
 static int proc_next(struct fabric *f, int64_t until_ns, struct event *event, struct err *e)
 {
 	for (;;) {
-		if (router_next(&f->router, event))
+		if (router_next_in_order(&f->router, f->now, event))
 			return 1;
 		int64_t now = real_now(f);
 		if (now > f->now)
 			f->now = now;
 		deliver_due(f);
 		look_after(f);
-		if (router_next(&f->router, event))
+		if (router_next_in_order(&f->router, f->now, event))
 			return 1;
 		int64_t wake = next_wake(f, until_ns);
 		if (wait_nodes(f, wake, e) != 0)
@@ -598,6 +599,7 @@ static void proc_close(struct fabric *f)
 			child_done(&f->node[i].child);
 			buf_done(&f->node[i].backlog);
 		}
+	assert_no_message_vanished(&f->router);
 	guard_sweep(f->cluster.marker, f->cluster.guard, NULL, 0);
 	router_done(&f->router);
 	free(f->peers);

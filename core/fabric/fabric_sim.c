@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #include "child.h"
+#include "costly_asserts.h"
 #include "fabric_sim.h"
 #include "guard.h"
 #include "launcher.h"
@@ -414,6 +415,7 @@ void sim_begin_step(struct fabric *f, int node)
 static void step(struct fabric *f, int node, const struct link_item *input, struct slice line)
 {
 	struct child *c = &f->child[node];
+	assert(f->router.node[node].phase != NODE_DOWN && !f->router.node[node].paused);
 	if (!f->own[node].vtime && wrote_after_done(f, node))
 		return;
 	sim_begin_step(f, node);
@@ -606,6 +608,18 @@ static bool take_due_input(struct fabric *f, int *node, struct link_item *item, 
 	return false;
 }
 
+/* The fabric and its router agree about every node and message. */
+static void assert_consistent(const struct fabric *f)
+{
+	int inits = 0;
+	for (int i = 0; i < f->cluster.lanes->nodes; i++) {
+		assert(f->child[i].pid || (f->router.node[i].phase == NODE_DOWN && !f->init_pending[i]));
+		inits += f->init_pending[i];
+	}
+	assert(inits == f->inits);
+	assert_no_message_vanished(&f->router);
+}
+
 /* While servers start, it returns 0 after each turn, before until_ns, so that the caller can check its limit of real
  * time. That changes no schedule: the next call goes on at the same point. */
 static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, struct err *e)
@@ -616,7 +630,7 @@ static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, str
 		collect_inits(f);
 		if (f->net)
 			sim_net_move(f);
-		if (router_next(&f->router, event))
+		if (router_next_in_order(&f->router, f->now, event))
 			return 1;
 		int64_t due = link_due(f->router.link);
 		if (f->net && net_due(f->net) < due)
@@ -634,6 +648,9 @@ static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, str
 		if (due > until_ns) {
 			if (anyone_speaks_unasked(f, ++f->quiet % QUIET_CHECK == 0))
 				continue;
+			if (COSTLY_ASSERTS)
+				assert_consistent(f);
+			assert(f->now <= until_ns);
 			f->now = until_ns;
 			return 0;
 		}
@@ -741,6 +758,7 @@ static void sim_close(struct fabric *f)
 {
 	if (!f)
 		return;
+	assert_consistent(f);
 	ticks_stop(&f->ticks);
 	for (int i = 0; i < f->cluster.lanes->nodes; i++)
 		if (f->child[i].pid) {

@@ -34,6 +34,11 @@ bool input_queue_is_empty(const struct input_queue *q)
 	return !list_length(&q->messages) && !list_length(&q->timers);
 }
 
+size_t input_queue_messages(const struct input_queue *q)
+{
+	return list_length(&q->messages);
+}
+
 bool input_queue_add(struct input_queue *q, const struct link_item *item, int64_t now_ns)
 {
 	bool is_timer = item->kind == ITEM_TIMER;
@@ -60,6 +65,7 @@ bool input_queue_take(struct input_queue *q, struct queued_input *input)
 		return false;
 	q->is_in_timers = is_timer_next(q);
 	struct input_list *from = q->is_in_timers ? &q->timers : &q->messages;
+	assert(list_length(from) > 0);
 	*input = from->inputs[from->first++];
 	return true;
 }

@@ -31,6 +31,7 @@ struct input_queue {
 
 void input_queue_done(struct input_queue *);
 bool input_queue_is_empty(const struct input_queue *);
+size_t input_queue_messages(const struct input_queue *);
 /* False for a message that finds the queue full. */
 bool input_queue_add(struct input_queue *, const struct link_item *, int64_t now_ns);
 /* False if the queue is empty. */

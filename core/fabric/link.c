@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "arena.h"
+#include "costly_asserts.h"
 #include "move_texts.h"
 #include "proto.h"
 
@@ -16,7 +17,7 @@
 
 __extension__ typedef unsigned __int128 wide;
 
-enum { NO_ITEM = UINT32_MAX >> 1, ARITY = 4 };
+enum { NO_ITEM = UINT32_MAX >> 1, ARITY = 4, CHECKED_ITEMS = 200 };
 static const int64_t forever_ns = INT64_MAX / 2; /* the latest time that anything is due */
 static const int64_t parked_ns = INT64_MAX / 4;  /* in manual mode, a node's timers count from this time */
 
@@ -133,6 +134,7 @@ static void heap_set(struct link *k, uint32_t place, struct key key)
 
 static void heap_remove(struct link *k, uint32_t place)
 {
+	assert(place < k->count);
 	uint32_t item = k->heap[place].item;
 	struct key last = k->heap[--k->count];
 	if (place < k->count)
@@ -166,6 +168,24 @@ static uint32_t heap_add(struct link *k, const struct link_item *item)
 	k->leaves_ns[i] = 0;
 	heap_up(k, k->count++, (struct key){ item->due_ns, k->order++, i });
 	return i;
+}
+
+/* The heap is in order, the pool agrees with it, and so do the tables of timers. */
+static void assert_heap(const struct link *k)
+{
+	uint32_t timers[NODES_MAX] = { 0 };
+	for (uint32_t place = 0; place < k->count; place++) {
+		const struct key *key = &k->heap[place];
+		const struct link_item *item = &k->item[key->item];
+		assert(place == 0 || key_before(&k->heap[(place - 1) / ARITY], key));
+		assert(k->place[key->item] == place && item->due_ns == key->due_ns);
+		if (item->kind == ITEM_TIMER) {
+			assert(k->timers[item->src].timer[item->slot].item == key->item);
+			timers[item->src]++;
+		}
+	}
+	for (int node = 0; node < k->nodes; node++)
+		assert(timers[node] == k->timers[node].running);
 }
 
 /* --- chance --- */
@@ -502,6 +522,7 @@ void link_free(struct link *k)
 {
 	if (!k)
 		return;
+	assert_heap(k);
 	for (int i = 0; i < k->nodes; i++) {
 		free(k->timers[i].timer);
 		free(k->timers[i].bucket);
@@ -561,6 +582,7 @@ int link_send(struct link *k, int64_t now_ns, const struct link_item *given)
 		if (p->rule.in_order && item.due_ns < p->last_ns)
 			item.due_ns = p->last_ns;
 		p->last_ns = item.due_ns > p->last_ns ? item.due_ns : p->last_ns;
+		assert(item.due_ns >= now_ns);
 		uint32_t added = heap_add(k, &item);
 		k->leaves_ns[added] = left_ns;
 	}
@@ -574,6 +596,7 @@ void link_put(struct link *k, const struct link_item *item)
 		pair_at(k, item->src, item->dst)->needs_sorting = true;
 	if (item->kind == ITEM_TIMER) {
 		struct timer_table *t = &k->timers[item->src];
+		assert(t->timer[item->slot].item == NO_ITEM);
 		t->timer[item->slot].item = place;
 		t->running++;
 	}
@@ -590,6 +613,8 @@ int64_t link_due(struct link *k)
 
 bool link_pop(struct link *k, int64_t now_ns, struct link_item *out)
 {
+	if (COSTLY_ASSERTS && k->count <= CHECKED_ITEMS)
+		assert_heap(k);
 	late_end_due(k, now_ns);
 	do {
 		if (k->count == 0 || k->heap[0].due_ns > now_ns)
@@ -611,6 +636,14 @@ size_t link_pending(const struct link *k)
 	size_t n = k->count;
 	for (int i = 0; i < k->lates; i++)
 		n += k->late[i].n;
+	return n;
+}
+
+size_t link_pending_messages(const struct link *k)
+{
+	size_t n = link_pending(k);
+	for (uint32_t place = 0; place < k->count; place++)
+		n -= k->item[k->heap[place].item].msg == 0;
 	return n;
 }
 
@@ -698,7 +731,7 @@ bool link_timer(struct link *k, int64_t now_ns, int node, struct slice name, int
 		timer_move(k, &t->timer[i], due_ns);
 		return true;
 	}
-	if (t->running == TIMERS_MAX)
+	if (t->running >= TIMERS_MAX)
 		return false;
 	i = timer_intern(k, t, name);
 	struct timer *timer = &t->timer[i];
@@ -732,6 +765,7 @@ void link_forget_timers(struct link *k, int node)
 	struct timer_table *t = &k->timers[node];
 	for (uint32_t i = 0; i < t->count && t->running > 0; i++)
 		timer_stop(k, t, i);
+	assert(t->running == 0);
 }
 
 /* --- driving by hand --- */

@@ -87,5 +87,7 @@ void link_keep_order(struct link *);
 /* The present rule of a directed pair, for showing. */
 struct network link_rule(const struct link *, int src, int dst);
 size_t link_pending(const struct link *);
+/* The copies of numbered messages among them. It takes linear time. */
+size_t link_pending_messages(const struct link *);
 
 #endif

@@ -40,6 +40,19 @@ void router_done(struct router *r)
 	}
 }
 
+void assert_no_message_vanished(const struct router *r)
+{
+	size_t n = link_pending_messages(r->link);
+	for (const struct route_node *node = r->node; node < r->node + r->cluster->lanes->nodes; node++) {
+		assert(node->phase != NODE_DOWN || (node->held.n == 0 && input_queue_is_empty(&node->inputs)));
+		assert(node->phase != NODE_READY || node->paused || node->held.n == 0);
+		n += input_queue_messages(&node->inputs);
+		for (size_t i = 0; i < node->held.n; i++)
+			n += node->held.items[i].kind == ITEM_MESSAGE;
+	}
+	assert(r->single.rules ? r->in_flight >= (int64_t)n : r->in_flight == (int64_t)n); /* a rule may hold some */
+}
+
 /* --- the queue of events that next() will give --- */
 
 struct event *router_push(struct router *r)
@@ -268,10 +281,26 @@ struct slice router_start(struct router *r, int64_t now, int node)
 	return make_line(r, now, AT_MS_NONE, r->messages, lane_slice(r, client), node, body);
 }
 
-static void drop(struct router *r, int64_t now, const struct link_item *item, enum drop why)
+static void record_drop(struct router *r, int64_t now, const struct link_item *item, enum drop why)
 {
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_DROP, .why = (uint8_t)why,
 		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type, .arg = -1 };
+}
+
+void router_drop(struct router *r, int64_t now, const struct link_item *item, enum drop why)
+{
+	r->in_flight--;
+	record_drop(r, now, item, why);
+}
+
+/* Returns how many copies are in flight. */
+static inline int transmit(struct router *r, int64_t now, int64_t delay_ns, const struct link_item *item)
+{
+	int copies = link_send(r->link, now + delay_ns, item);
+	r->in_flight += copies;
+	if (copies == 0)
+		record_drop(r, now, item, DROP_LOSS);
+	return copies;
 }
 
 static void hold(struct route_node *n, const struct link_item *item)
@@ -282,6 +311,16 @@ static void hold(struct route_node *n, const struct link_item *item)
 		h->items = xrealloc(h->items, h->cap * sizeof *h->items);
 	}
 	h->items[h->n++] = *item;
+}
+
+/* A timer that is due during init waits, and meanwhile the node may set it again or cancel it. */
+static void cancel_held_timer(struct route_node *n, struct slice name)
+{
+	size_t kept = 0;
+	for (size_t i = 0; i < n->held.n; i++)
+		if (n->held.items[i].kind != ITEM_TIMER || !slice_eq(n->held.items[i].body, name))
+			n->held.items[kept++] = n->held.items[i];
+	n->held.n = kept;
 }
 
 static void release_held(struct router *r, int64_t now, int node)
@@ -296,6 +335,7 @@ static void release_held(struct router *r, int64_t now, int node)
 
 void router_ready(struct router *r, int64_t now, int node)
 {
+	assert(r->node[node].phase == NODE_INIT);
 	r->node[node].phase = NODE_READY;
 	router_say(r, now, EVENT_READY, node, 0, SLICE_NONE);
 	release_held(r, now, node);
@@ -314,10 +354,10 @@ void router_exit(struct router *r, int64_t now, int node, int64_t status, enum e
 	link_forget_timers(r->link, node);
 	for (struct queued_input input; input_queue_take(&n->inputs, &input);)
 		if (input.item.kind == ITEM_MESSAGE)
-			drop(r, now, &input.item, DROP_DEAD);
+			router_drop(r, now, &input.item, DROP_DEAD);
 	for (size_t i = 0; i < n->held.n; i++)
 		if (n->held.items[i].kind == ITEM_MESSAGE)
-			drop(r, now, &n->held.items[i], DROP_DEAD);
+			router_drop(r, now, &n->held.items[i], DROP_DEAD);
 	n->held.n = 0;
 }
 
@@ -354,6 +394,8 @@ void router_link_fault(struct router *r, int64_t now, const struct fault *f)
 		router_say(r, now, EVENT_NOTE, LANE_NONE, 0, f->kind == FAULT_DELIVER ?
 			SLICE("nothing to deliver: no such message is in flight") :
 			SLICE("nothing to redeliver: no such message has been sent"));
+	else if (f->kind == FAULT_REDELIVER)
+		r->in_flight++;
 }
 
 /* --- lines from a node --- */
@@ -383,6 +425,7 @@ static bool set_timer(struct router *r, int64_t now, int node, const struct enve
 		return false;
 	if (n->is_busy)
 		input_queue_cancel_timer(&n->inputs, e->name);
+	cancel_held_timer(n, e->name);
 	router_say(r, now, EVENT_ARM, node, after, e->name);
 	if (e->name.n > NAME_MAX_BYTES && !n->long_timer_seen) {
 		n->long_timer_seen = true;
@@ -467,14 +510,13 @@ static void peer_line(struct router *r, int64_t now, int node, int dst, const st
 	if (!lane_is_client(r->cluster->lanes, dst))
 		single_faults_sent(&r->single, &item);
 	if (how && how->fate != DELIVERY_SENT) {
-		drop(r, now, &item, how->fate == DELIVERY_CUT ? DROP_CUT : DROP_WITHHELD);
+		record_drop(r, now, &item, how->fate == DELIVERY_CUT ? DROP_CUT : DROP_WITHHELD);
 		return;
 	}
 	if (r->remote && lane_is_node(r->cluster->lanes, dst))
 		return;
 	r->node[node].asked_service |= lane_is_service(r->cluster->lanes, dst);
-	if (link_send(r->link, now + (how ? how->delay_ns : 0), &item) == 0)
-		drop(r, now, &item, DROP_LOSS);
+	transmit(r, now, how ? how->delay_ns : 0, &item);
 }
 
 /* In the place of what the node has said. Each message is in the trace as it goes out. */
@@ -576,10 +618,7 @@ static int send_item(struct router *r, int64_t now, const struct link_item *item
 {
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item->src, .dst = item->dst,
 		.msg = item->msg, .arg = in_reply_to, .text = item->body, .type = item->type };
-	int copies = link_send(r->link, now, item);
-	if (copies == 0)
-		drop(r, now, item, DROP_LOSS);
-	return copies;
+	return transmit(r, now, 0, item);
 }
 
 int router_send(struct router *r, int64_t now, struct link_item item, struct slice type)
@@ -599,6 +638,7 @@ uint64_t router_post(struct router *r, int64_t now, const struct parcel *p)
 		send_item(r, now, &item, p->in_reply_to);
 	} else {
 		item.due_ns = now + p->delay_ns;
+		r->in_flight++;
 		link_put(r->link, &item);
 	}
 	return item.msg;
@@ -616,6 +656,7 @@ bool router_under_way(struct router *r, int64_t now, struct event *e)
 {
 	struct link_item item;
 	while (link_pop(r->link, INT64_MAX, &item)) {
+		r->in_flight -= item.msg != 0;
 		if (item.kind != ITEM_MESSAGE || item.doubled || lane_is_client(r->cluster->lanes, item.src))
 			continue;
 		*e = (struct event){ .t_ns = now, .kind = EVENT_DROP, .why = DROP_END,
@@ -652,6 +693,7 @@ static struct slice give_timer(struct router *r, int64_t now, const struct link_
 static inline struct slice give_message(struct router *r, int64_t now, const struct link_item *item, int64_t waited_ns)
 {
 	bool call = lane_is_client(r->cluster->lanes, item->src) && !item->announced;
+	r->in_flight--;
 	struct event *e = router_push(r);
 	*e = (struct event){ .t_ns = now, .kind = call ? EVENT_CALL : EVENT_RECV, .why = item->doubled,
 		.text = call ? item->body : SLICE_NONE,
@@ -667,7 +709,7 @@ static void enqueue_message(struct router *r, int64_t now, struct link_item *ite
 {
 	announce_late(r, now, item);
 	if (!input_queue_add(&r->node[item->dst].inputs, item, now)) {
-		drop(r, now, item, DROP_FULL);
+		router_drop(r, now, item, DROP_FULL);
 		return;
 	}
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_QUEUE,
@@ -677,7 +719,8 @@ static void enqueue_message(struct router *r, int64_t now, struct link_item *ite
 struct slice router_dequeue(struct router *r, int64_t now, int node, struct link_item *item)
 {
 	struct queued_input input;
-	input_queue_take(&r->node[node].inputs, &input);
+	bool is_taken = input_queue_take(&r->node[node].inputs, &input);
+	assert(is_taken && input.arrived_ns <= now);
 	*item = input.item;
 	return item->kind == ITEM_TIMER ? give_timer(r, now, item) : give_message(r, now, item, now - input.arrived_ns);
 }
@@ -704,11 +747,11 @@ static bool deliver_to_node(struct router *r, int64_t now, struct link_item *ite
 	struct route_node *n = &r->node[item->dst];
 	if (n->phase == NODE_DOWN) {
 		announce_late(r, now, item);
-		drop(r, now, item, DROP_DEAD);
+		router_drop(r, now, item, DROP_DEAD);
 		return false;
 	}
 	if (link_is_cut(r->link, item->src, item->dst)) {
-		drop(r, now, item, DROP_CUT);
+		router_drop(r, now, item, DROP_CUT);
 		return false;
 	}
 	if (link_park(r->link, item))
@@ -730,9 +773,10 @@ static bool deliver_to_node(struct router *r, int64_t now, struct link_item *ite
 bool router_arrive(struct router *r, int64_t now, const struct link_item *item)
 {
 	if (link_is_cut(r->link, item->src, item->dst)) {
-		drop(r, now, item, DROP_CUT);
+		router_drop(r, now, item, DROP_CUT);
 		return false;
 	}
+	r->in_flight--;
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_RECV, .why = item->doubled,
 		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type, .arg = -1 };
 	return true;
@@ -745,7 +789,7 @@ bool router_deliver(struct router *r, int64_t now, const struct link_item *due, 
 		return deliver_timer(r, now, &item, node, line);
 	enum single_outcome outcome = single_faults_arrive(&r->single, r->link, now, &item);
 	if (outcome == SINGLE_LOST)
-		drop(r, now, &item, DROP_LOSS);
+		router_drop(r, now, &item, DROP_LOSS);
 	if (outcome != SINGLE_PASSES)
 		return false;
 	if (lane_is_node(r->cluster->lanes, item.dst))

@@ -57,6 +57,8 @@ struct router {
 	size_t logs_taken;             /* router_last_log has looked at so many events of the queue */
 	struct route_node node[NODES_MAX];
 	uint64_t messages;             /* numbers given so far */
+	int64_t in_flight;             /* copies of messages that were sent, and have not been received or dropped */
+	int64_t last_event_ns;         /* of router_next_in_order */
 	struct buf line;               /* the line under construction */
 	bool lockstep;
 	bool live;                     /* wall clock: a paused process buffers by itself, nothing is held */
@@ -72,6 +74,17 @@ void router_done(struct router *);
 /* The place for one more event, to be filled in before anything else is asked of the router. */
 struct event *router_push(struct router *);
 bool router_next(struct router *, struct event *);
+/* router_next for a fabric whose events all bear its own clock's time. */
+static inline bool router_next_in_order(struct router *r, int64_t now, struct event *e)
+{
+	if (!router_next(r, e))
+		return false;
+	assert(r->last_event_ns <= e->t_ns && e->t_ns <= now);
+	r->last_event_ns = e->t_ns;
+	return true;
+}
+/* Every copy of a message was received or dropped, or is still somewhere on its way. It takes linear time. */
+void assert_no_message_vanished(const struct router *);
 /* An event of one node with a text, which is copied into the arena. */
 void router_say(struct router *, int64_t now, int kind, int node, int64_t arg, struct slice text);
 void router_lint(struct router *, int64_t now, int node, enum warning_kind, const char *text);
@@ -102,6 +115,8 @@ uint64_t router_post(struct router *, int64_t now, const struct parcel *);
 /* What goes from node to node and is no line: it gets a number and a SEND, and its body is copied. Returns how many
  * copies are under way. */
 int router_send(struct router *, int64_t now, struct link_item, struct slice type);
+/* Ends a copy that was in flight with its DROP. */
+void router_drop(struct router *, int64_t now, const struct link_item *, enum drop why);
 /* An item is due that no node is to read: its RECV; false: its DROP, by a cut. */
 bool router_arrive(struct router *, int64_t now, const struct link_item *);
 /* Handles an item that is due. When a line must be written to a node, returns true with the node and the line

@@ -160,6 +160,7 @@ static uint32_t flight_new(struct carrier *c, struct packet *p)
 
 static void flight_end(struct carrier *c, uint32_t slot)
 {
+	assert(c->flight[slot].packet && c->flight[slot].copies == 0);
 	free(c->flight[slot].packet);
 	c->flight[slot] = (struct flight){ .next_free = c->free };
 	c->free = slot;
@@ -229,13 +230,13 @@ static bool is_received(struct fabric *f, const struct link_item *item)
 {
 	if (!(f->carrier->powered_off & lane_bit(item->dst)))
 		return router_arrive(&f->router, f->now, item);
-	*router_push(&f->router) = (struct event){ .t_ns = f->now, .kind = EVENT_DROP, .why = DROP_DEAD,
-		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type, .arg = -1 };
+	router_drop(&f->router, f->now, item, DROP_DEAD);
 	return false;
 }
 
 void sim_net_arrive(struct fabric *f, const struct link_item *item)
 {
+	assert(item->slot < f->carrier->n);
 	struct flight *fl = &f->carrier->flight[item->slot];
 	if (fl->copies == 0) {
 		if (is_abandoned(f, fl->packet))

@@ -130,6 +130,7 @@ void slow_begin_step(struct fabric *f, int node, const struct link_item *input)
 	bool is_slow = s->cost_ns && f->router.node[node].phase == NODE_READY;
 	if (s->phase != STEP_NEXT && (s->phase != STEP_IDLE || !is_slow))
 		return;
+	assert(s->phase == STEP_NEXT || input_queue_is_empty(&f->router.node[node].inputs));
 	set_phase(f, node, STEP_RUNNING, f->now + (f->cluster.has_disks ? RUNNING_WITH_DISKS_MAX_NS : RUNNING_MAX_NS));
 	s->began_ns = f->now;
 	folder_changes_forget(f->slow->saves, node, f->now); /* what its start or a fault has written is free */
@@ -180,6 +181,7 @@ static void release_lines(struct fabric *f, int node, bool with_messages)
 
 static void end_step(struct fabric *f, int node)
 {
+	assert(f->slow->node[node].due_ns <= f->now); /* nothing leaves before the step's work is paid for */
 	release_lines(f, node, true);
 	set_phase(f, node, input_queue_is_empty(&f->router.node[node].inputs) ? STEP_IDLE : STEP_NEXT, f->now);
 }
@@ -243,6 +245,7 @@ int64_t slow_due(const struct fabric *f, int *node)
 bool slow_advance(struct fabric *f, int node, struct link_item *input, struct slice *line)
 {
 	enum step_phase phase = f->slow->node[node].phase;
+	assert(phase != STEP_IDLE && f->slow->node[node].due_ns <= f->now);
 	if (phase == STEP_RUNNING)
 		slow_charge_step(f, node);
 	else if (phase == STEP_PAYING)

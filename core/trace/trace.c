@@ -6,6 +6,7 @@
 
 #include "byzantine_mark.h"
 #include "call_origin.h"
+#include "costly_asserts.h"
 #include "event_types.h"
 #include "exchanges.h"
 
@@ -83,6 +84,7 @@ static void clock_merge(struct trace *t, int lane, int from, const uint32_t *bas
 	uint32_t *merged = arena_alloc(t->arena, bytes);
 	t->clock_bytes += bytes;
 	uint32_t mine = c->base ? c->base[0] : 0, theirs = base ? base[0] : 0;
+	assert(mine <= n && theirs <= n);
 	merged[0] = n;
 	if (mine)
 		memcpy(merged + 1, c->base + 1, mine * sizeof *merged);
@@ -124,6 +126,7 @@ static void stamp_message_end(struct trace *t, struct event *e)
  * itself belongs to the node. */
 static void stamp_client_message(struct trace *t, struct event *e)
 {
+	assert(e->src >= 0 && e->dst >= 0);
 	struct lane_clock *src = &t->clock[e->src], *dst = &t->clock[e->dst];
 	src->tick++;
 	if (!e->cause)
@@ -185,16 +188,26 @@ static struct slice name_of_type(void *trace, uint16_t type)
 	return trace_type_name(trace, type);
 }
 
+/* The vector clocks put a message's sending before its arrival. */
+static void assert_causality(const struct trace *t, const struct event *e)
+{
+	const struct event *sent = e->kind == EVENT_RECV && e->dst >= 0 ? trace_message(t, e->msg) : NULL;
+	assert(!sent || sent->kind != EVENT_SEND || sent->src < 0 || trace_before(t, sent, e));
+}
+
 uint64_t trace_append(struct trace *t, const struct event *given)
 {
 	uint64_t chunk = t->count / TRACE_CHUNK;
 	assert(chunk < CHUNKS_MAX);
+	assert(given->kind < EVENT_KIND_COUNT && given->src < LANES_MAX && given->dst < LANES_MAX);
 	if (!t->chunks[chunk])
 		t->chunks[chunk] = arena_alloc(&t->events, TRACE_CHUNK * sizeof(struct event));
 	struct event *e = &t->chunks[chunk][t->count % TRACE_CHUNK];
 	*e = *given;
 	e->seq = ++t->count;
 	stamp(t, e);
+	if (COSTLY_ASSERTS)
+		assert_causality(t, e);
 	exchanges_add(&t->exchanges, (struct type_names){ name_of_type, t }, e);
 	fingerprint(t, e);
 	if (e->kind == EVENT_LOG || e->kind == EVENT_BAD)

@@ -103,6 +103,8 @@ static void deduct(struct calculation *c, int64_t days, int64_t at_s)
 	}
 	percent = percent < PERCENT ? percent : PERCENT;
 	c->kept = (PERCENT - percent) / PERCENT;
+	assert(c->kept >= 0 && c->kept <= 1);
+	assert(c->slip_days >= 0 && c->slip_days <= c->terms->slip_days);
 	int64_t units = hourly ? hours_begun(c, 0, at_s) : days;
 	buf_printf(&c->summary, "%lld %s%s late, ", (long long)units, hourly ? "hour" : "day", plural(units));
 	if (c->slip_days)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "assignments.h"
+#include "costly_asserts.h"
 #include "encoding.h"
 #include "files.h"
 #include "format_version.h"
@@ -316,6 +317,16 @@ static void weigh_by_rubric(const json_t *rubric, struct grade *g, int n)
 	}
 }
 
+/* Only the tests can assert this, because a user can edit the stored points, or give a test any weight. */
+static void assert_points_in_range(const struct grade *g, int n)
+{
+	const double rounding = 1e-9;
+	for (int i = 0; i < n; i++) {
+		assert(g[i].points >= 0 && g[i].capped >= 0);
+		assert(g[i].points + g[i].capped <= g[i].earned + rounding && g[i].earned <= g[i].of + rounding);
+	}
+}
+
 static void apply_to_lab(const json_t *rubric, const json_t *regrades, struct grade *g, int n)
 {
 	(rubric_has_course(rubric) ? weigh_by_course : weigh_by_rubric)(rubric, g, n);
@@ -326,6 +337,8 @@ static void apply_to_lab(const json_t *rubric, const json_t *regrades, struct gr
 		g[i].capped = g[i].earned * (1 - kept);
 		g[i].points = g[i].earned * kept * late;
 	}
+	if (COSTLY_ASSERTS)
+		assert_points_in_range(g, n);
 }
 
 void rubric_apply(const json_t *rubric, const json_t *regrades, struct grade *g, int n)

@@ -192,6 +192,22 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 	buf_done(&unused);
 }
 
+/* A student has their own attempts, in order, and at most one of them counts. */
+static void assert_scored(const struct semester *t, const struct student *student, size_t lab)
+{
+	const struct student_lab *s = &student->lab[lab];
+	bool has_counted = !s->counted;
+	for (size_t i = 0; i < s->attempts_n; i++) {
+		assert(s->attempt[i]->lab == lab && !s->attempt[i]->dropped);
+		assert(i == 0 || s->attempt[i - 1] <= s->attempt[i]);
+		has_counted |= s->attempt[i] == s->counted;
+	}
+	assert(has_counted && (!s->counted || !*s->counted->problem));
+	assert(!s->scored || !s->problem);
+	assert(!(s->points < 0) || adjustment_of(s, "score")); /* an edited gradebook can set any score */
+	assert(student->slip_days_used >= 0 && student->slip_days_used <= (t->course ? t->course->slip_days : 0));
+}
+
 int semester_scores_compute(struct semester *t, struct err *e)
 {
 	size_t by_due[SEMESTER_LABS_MAX] = { 0 };
@@ -211,8 +227,10 @@ int semester_scores_compute(struct semester *t, struct err *e)
 		set_possible(t, &t->lab[lab]);
 	}
 	for (size_t i = 0; i < t->students_n; i++)
-		for (size_t k = 0; k < t->labs_n; k++)
+		for (size_t k = 0; k < t->labs_n; k++) {
 			score_lab(t, &t->student[i], by_due[k]);
+			assert_scored(t, &t->student[i], by_due[k]);
+		}
 	return 0;
 }
 

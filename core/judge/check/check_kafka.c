@@ -178,6 +178,7 @@ static void check_next(struct checker *c, struct record r, struct record from, b
 		return;
 	}
 	const struct record *next = seek(c, from.entry) + after;
+	assert(next < c->record + c->records && next->entry.key == r.entry.key); /* at the latest, `r` itself */
 	if (next->entry.offset != r.entry.offset)
 		found(c, KAFKA_POLL_SKIP, r, *next);
 }

@@ -22,6 +22,7 @@
 
 #include <stdlib.h>
 
+#include "costly_asserts.h"
 #include "ddmin.h"
 
 enum { MEMO_FIRST = 64, INTERN_FIRST = 64, ROUND_FIRST = 1024, ROUND_FACTOR = 4 };
@@ -387,6 +388,7 @@ static void place(struct search *s, uint32_t op)
 		flip_taken(s, lane - s->lanes_n);
 		return;
 	}
+	assert(head_op(s, lane) == op);
 	s->lanes[lane].at++;
 	s->placed++;
 	head_set(s, lane);
@@ -1168,6 +1170,38 @@ static void check_split(struct check *c, const struct lin_op *ops, size_t n, boo
 	}
 }
 
+/* The order that was found has every completed operation, and respects real time if it must. */
+static void assert_order_is_complete(const struct search *s)
+{
+	uint64_t latest_call = 0;
+	size_t completed = 0;
+	for (size_t i = 0; i < s->trail_n; i++) {
+		const struct lin_op *op = &s->ops[s->trail[i]];
+		assert(s->order != LIN_REAL_TIME || op->ret >= latest_call);
+		latest_call = op->call > latest_call ? op->call : latest_call;
+		completed += op->ret < NO_LIMIT;
+	}
+	assert(completed == s->must);
+}
+
+/* The model accepts that order without the search's shortcuts. */
+static void assert_order_is_legal(struct search *s)
+{
+	struct lin_state now = s->model->start;
+	int64_t *words = NULL;
+	for (size_t i = 0; i < s->trail_n; i++) {
+		int64_t *next = next_room(&s->states, now.n);
+		size_t n = 0;
+		bool fit = s->model->step(now, &s->ops[s->trail[i]], next, &n);
+		assert(fit);
+		if (s->pure[s->trail[i]])
+			continue;
+		words = memcpy(xrealloc(words, (n + 1) * sizeof *words), next, n * sizeof *words);
+		now = (struct lin_state){ words, n };
+	}
+	free(words);
+}
+
 /* Each part in turn, with growing budgets, so that one that is hard does not hide another that fails at once.
  * Returns the part that fails, or NULL. */
 static struct part *check_rounds(struct check *c)
@@ -1184,6 +1218,10 @@ static struct part *check_rounds(struct check *c)
 			open -= p->answer != SEARCH_PAUSED;
 			if (p->answer == SEARCH_NONE)
 				return p;
+			if (p->answer == SEARCH_FOUND)
+				assert_order_is_complete(&p->search);
+			if (p->answer == SEARCH_FOUND && COSTLY_ASSERTS)
+				assert_order_is_legal(&p->search);
 			if (p->answer == SEARCH_FULL)
 				note_best(&p->search);
 			if (p->answer != SEARCH_PAUSED)
@@ -1227,6 +1265,7 @@ static void report_blocked(struct arena *a, const struct check *c, struct part *
 	for (uint32_t i = 0; i < s->lanes_n; i++)
 		if (s->head_call[i] <= limit)
 			r->blocked[r->blocked_n++] = c->given[p->first + head_op(s, i)];
+	assert(r->blocked_n > 0); /* or the longest order would be complete */
 }
 
 static void report_core(struct arena *a, struct check *c, const struct part *p, struct lin_report *r)

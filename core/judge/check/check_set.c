@@ -142,6 +142,7 @@ static void judge_value(struct work *w, struct set_value *v)
 		stable = stable && stable_at(s);
 	}
 	v->fate = v->lost_on ? SET_LOST : stable ? SET_STABLE : SET_NEVER_READ;
+	assert(v->fate == SET_NEVER_READ || v->known);
 	v->stale = v->absent != SIZE_MAX && v->known && w->reads[v->absent].call > v->known;
 	if (v->fate == SET_STABLE && v->absent != SIZE_MAX && w->reads[v->absent].call_ns >= v->known_ns)
 		v->stable_ns = w->reads[v->absent].call_ns + 1 - v->known_ns;

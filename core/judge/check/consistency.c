@@ -246,6 +246,14 @@ static void middle_levels(struct arena *a, const struct consistency_case *c, int
 		*causal = *session = r[CONSISTENCY_SEQUENTIAL];
 }
 
+/* A history that satisfies one level violates no weaker one. */
+static void assert_hierarchy(const struct consistency_report *r)
+{
+	for (int strong = 0; strong < CONSISTENCY_LEVELS; strong++)
+		for (int weak = strong + 1; weak < CONSISTENCY_LEVELS; weak++)
+			assert(r[strong].verdict != LIN_PASS || r[weak].verdict != LIN_FAIL);
+}
+
 void consistency_judge(struct arena *a, const struct consistency_case *given, int level, struct consistency_report *r)
 {
 	struct consistency_case c = has_registers(given) ? register_drop_unobserved(a, given) : *given;
@@ -266,4 +274,5 @@ void consistency_judge(struct arena *a, const struct consistency_case *given, in
 		eventual->verdict = LIN_UNKNOWN;
 		eventual->says = "undecided: the replicas had not converged when the history ended:";
 	}
+	assert_hierarchy(r);
 }

@@ -29,6 +29,7 @@ static int64_t try_round(const uint32_t *items, size_t n, size_t parts, ddmin_tr
 		for (size_t i = 0; i < count; i++)
 			batch[i] = without(items, n, chunk_start(n, parts, first + i), chunk_start(n, parts, first + i + 1));
 		int64_t hit = try(ctx, batch, count);
+		assert(hit <= (int64_t)count);
 		if (hit >= 0 && (size_t)hit < count) {
 			*found = batch[hit];
 			batch[hit].items = NULL;

@@ -294,6 +294,19 @@ static const struct txn_anomaly *anomaly_of(struct arena *a, const struct search
 	return x;
 }
 
+/* The witness is a closed cycle of the kind that was asked for, and its edges of order are true. */
+static void assert_cycle(const struct txn_graph *g, const struct txn_anomaly *x, struct txn_cycle_query q)
+{
+	assert(x->edges_n >= 2 && x->kind <= q.kind);
+	for (size_t i = 0; i < x->edges_n; i++) {
+		const struct txn_edge *e = &x->edges[i];
+		assert(e->from < g->n && e->to == x->edges[(i + 1) % x->edges_n].from);
+		const struct txn *from = &g->txns[e->from], *to = &g->txns[e->to];
+		assert(e->why != TXN_BY_TIME || (from->status == TXN_OK && from->ret < to->call));
+		assert(e->why != TXN_BY_CLIENT || (from->status == TXN_OK && from->client == to->client && from < to));
+	}
+}
+
 const struct txn_anomaly *txn_shortest_cycle(struct arena *a, const struct txn_graph *g, struct txn_cycle_query q)
 {
 	assert(q.kind >= TXN_G0 && q.kind <= TXN_G2);
@@ -306,6 +319,8 @@ const struct txn_anomaly *txn_shortest_cycle(struct arena *a, const struct txn_g
 	if (q.order == TXN_REAL_TIME && s.longest >= 2)
 		search_real_time(&s);
 	const struct txn_anomaly *x = s.best ? anomaly_of(a, &s) : NULL;
+	if (x)
+		assert_cycle(g, x, q);
 	free(s.rank);
 	free(s.queue);
 	free(s.best);

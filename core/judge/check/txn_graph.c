@@ -23,6 +23,7 @@ void txn_graph_link(struct txn_graph *g, struct txn_edge e)
 {
 	if (e.from == e.to || e.to == TXN_NONE)
 		return;
+	assert(e.from < g->n);
 	g->arcs = grow(g->arcs, g->arcs_n, &g->arcs_cap, sizeof *g->arcs);
 	g->arcs[g->arcs_n] = (struct txn_arc){ e, g->first_arc[e.from] };
 	g->first_arc[e.from] = g->arcs_n++;

@@ -783,6 +783,16 @@ static void check_lab(struct checker *c, size_t lab)
 	check_missing_work(c, lab);
 }
 
+/* No score is held back silently. */
+static void assert_holds_are_reported(const struct export_check *check, const struct semester *t)
+{
+	assert(check->holds_n == 0 || check->n > 0);
+	for (size_t i = 0; i < check->holds_n; i++)
+		assert(check->hold[i].student < t->students_n && t->lab[check->hold[i].lab].named && check->hold[i].reason);
+	for (size_t i = 0; i < check->n; i++)
+		assert(check->finding[i].problem && check->finding[i].students.n > 0);
+}
+
 int export_check_run(struct export_check *check, struct class_results *r, struct err *e)
 {
 	struct semester *t = r->term;
@@ -799,6 +809,7 @@ int export_check_run(struct export_check *check, struct class_results *r, struct
 			check_lab(&c, lab);
 	check_rules(&c);
 	c.failed = c.failed || confirmations_store(&c.confirmations, e) != 0;
+	assert_holds_are_reported(check, t);
 	check->confirmed = json_object_size(c.confirmations.added);
 	return gradebook_end(t->ledger.book, c.failed ? -1 : 0, e);
 }
