@@ -1,5 +1,5 @@
 /* agent_clients.c - where the harness's clients stand: sockets of this pod's network, made here and passed on. See
- * core/docker/docker_dial.h. */
+ * core/docker/docker_dial.c. */
 #include "agent.h"
 
 #include <errno.h>

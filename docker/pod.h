@@ -6,9 +6,9 @@
  *                                                    through POD_SOCKET, starts the command, tells how it ended)
  *
  * The pod of the clients of raw sockets is an agent's container alone (its last word is "clients"); its address is the
- * last one, after the nodes'. It passes sockets to the harness through POD_HARNESS (core/docker/docker_dial.h).
+ * last one, after the nodes'. It passes sockets to the harness through POD_HARNESS (core/docker/docker_dial.c).
  *
- * In a Compose project, the agent only runs tools and captures packets (core/docker/compose_file.h).
+ * In a Compose project, the agent only runs tools and captures packets (core/docker/compose_file.c).
  *
  * From node to node a message is one UDP datagram: struct datagram, then the body.
  *

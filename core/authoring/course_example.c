@@ -1,4 +1,4 @@
-#include "course_example.h"
+#include "authoring_examples.h"
 
 #include <stdlib.h>
 #include <time.h>

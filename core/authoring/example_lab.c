@@ -1,8 +1,7 @@
-#include "example_lab.h"
+#include "authoring_examples.h"
 
 #include <stdlib.h>
 
-#include "arena.h"
 #include "files.h"
 #include "reference.h"
 

@@ -1,4 +1,4 @@
-#include "missing_tests.h"
+#include "course_checks.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
-#include "own_lab_trial.h"
+#include "course_checks.h"
 
-#include "lab_trial.h"
 #include "reference.h"
 #include "registry.h"
+#include "trials.h"
 #include "workspace.h"
 
 enum { TRIAL_SEEDS = 3 };

@@ -5,8 +5,11 @@
 #ifndef DLAB_BENCH_H
 #define DLAB_BENCH_H
 
+#include "bottleneck.h"
 #include "jobs.h"
 #include "live_setup.h"
+#include "play.h"
+#include "style.h"
 
 enum {
 	BENCH_MESSAGE_US = 250, BENCH_LINK_MS = 1, BENCH_LIST_MAX = 16, BENCH_POINTS_MAX = 32,
@@ -109,5 +112,60 @@ const char *bench_why_no_figures(const struct bench_point *);
 void bench_point_print_load(struct buf *, const struct bench_point *);
 /* Appends "3 nodes, 16 clients". */
 void bench_point_print(struct buf *, const struct bench_point *);
+
+/* --- bench_window.c: follows the requests of a load, and decides which of them a measurement counts.
+ *
+ * A window is a whole number of rounds, where a round is as many successes as there are clients. Replies often come in
+ * waves of that size, and a window that ended inside a wave would misstate the throughput. At a fixed rate,
+ * a window is a whole number of intervals, and begins when a request is due. */
+
+/* A lesson that bounds its requests must leave room for a warm-up and a window. */
+enum { BENCH_ROUNDS_MIN = 6 };
+
+/* All zero but for the fields up to `max_successes`. */
+struct bench_window {
+	struct play *play; /* borrowed */
+	int clients, rate; /* a rate of 0: the clients never pause */
+	bool is_brief;
+	int64_t max_successes;                  /* of the whole run */
+	size_t seen;                            /* of the load's requests */
+	const struct op *pending[CLIENTS_MAX];  /* by client */
+	int64_t last_success_ns, all_successes; /* of the whole run */
+	int64_t all_timeouts;                   /* likewise */
+	int64_t from_ns;                        /* the rest is counted from this time */
+	uint64_t from_seq;                      /* the last event before it */
+	int64_t *latency_ns;                    /* in the run's arena; of each success */
+	size_t successes, latency_cap;
+	size_t errors, timeouts;
+	size_t error_results;                   /* successes such as "key does not exist" */
+	const char *early_end;                  /* why it is shorter than it should be; or NULL */
+	const struct op *last_error;            /* or NULL */
+};
+
+/* Runs until the cluster serves all clients at its usual pace, or it is clear that it will not. */
+void bench_window_warm_up(struct bench_window *);
+/* Then runs for at least `ms`, and for longer if that has given few successes. 0 means the usual length. */
+void bench_window_measure(struct bench_window *, int64_t ms);
+/* The requests that were pending at some time in the window, in the run's arena. */
+struct client_wait *bench_window_waits(const struct bench_window *, size_t *count);
+/* Adds the throughput, the latency and the counts to a JSON object. It also adds a `note` if a request timed out,
+ * if many failed, or if the clients lost much time on those. */
+void bench_window_report(struct bench_window *, json_t *figures);
+
+/* --- bench_report.c: the results of a sweep: as text, as JSON and as an SVG plot --- */
+/* "your node" or "reference". */
+const char *bench_node_name(const struct bench_node *);
+/* Appends what all points have in common: "mode=sync, 50% reads, slow n2 5ms, seed 1". */
+void bench_print_conditions(struct buf *, const struct bench_plan *);
+
+void bench_report_heading(const struct style *, const struct bench_plan *);
+/* The table, the plot, the bottleneck, the notes, and how to open a point. */
+void bench_report_text(const struct style *, const struct bench *);
+/* Warns that the workspace's node has not passed the tests of this lab. */
+void bench_report_untested(const struct style *, const struct lab *);
+/* bench_json.c. The caller owns it. */
+json_t *bench_report_json(const struct bench *);
+/* bench_plot.c */
+void bench_report_svg(struct buf *, const struct bench *);
 
 #endif

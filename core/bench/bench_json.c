@@ -1,5 +1,5 @@
 /* bench_json.c - the output of `dlab bench --json`. */
-#include "bench_report.h"
+#include "bench.h"
 
 static void add_verdict(json_t *object, const struct job *job)
 {

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "bench_window.h"
 #include "call_origin.h"
 #include "live_workloads.h"
 #include "run_command.h"

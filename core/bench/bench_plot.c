@@ -2,7 +2,7 @@
  *
  * The x axis has one place for each value of the sweep. Each cluster size has a colour. Every curve also has its name
  * at its end, and the reference's curves are dashed, so that no information is in colour alone. */
-#include "bench_report.h"
+#include "bench.h"
 
 #include <math.h>
 #include <stdlib.h>

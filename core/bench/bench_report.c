@@ -1,9 +1,8 @@
-#include "bench_report.h"
+#include "bench.h"
 
 #include <math.h>
 #include <stdlib.h>
 
-#include "bottleneck.h"
 #include "live_workloads.h"
 #include "node_settings.h"
 #include "text.h"

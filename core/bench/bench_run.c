@@ -6,7 +6,6 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "bench_window.h"
 #include "live_command.h"
 #include "live_workloads.h"
 #include "monitor.h"

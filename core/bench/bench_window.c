@@ -1,4 +1,3 @@
-#include "bench_window.h"
 
 #include <math.h>
 

@@ -12,7 +12,7 @@
 #include "file_list.h"
 #include "hint_conditions.h"
 #include "lab_search.h"
-#include "later_terms.h"
+#include "lesson_view.h"
 #include "out_of_memory.h"
 #include "partial_runs.h"
 #include "seal.h"

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "course_weights.h"
 #include "files.h"
 #include "lab_folder.h"
 #include "markdown_source.h"

@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 
 #include "course.h"
-#include "course_weights.h"
+#include "course_copy.h"
 #include "encoding.h"
 #include "file_list.h"
 #include "files.h"

@@ -1,4 +1,4 @@
-#include "course_time.h"
+#include "course.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -6,8 +6,8 @@
 #include <strings.h>
 #include <time.h>
 
-#include "iso_time.h"
 #include "scenario_syntax.h"
+#include "timestamp.h"
 
 enum { YEAR_MIN = 2000, YEAR_MAX = 2200, DURATION_MAX_S = 366 * DAY_S, ZONE_MAX = 64 };
 

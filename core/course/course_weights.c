@@ -1,7 +1,6 @@
-#include "course_weights.h"
+#include "course_copy.h"
 
 #include "encoding.h"
-#include "file_list.h"
 #include "files.h"
 #include "test_alias.h"
 

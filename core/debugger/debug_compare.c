@@ -1,7 +1,5 @@
-#include "debug_compare.h"
+#include "debug_replay.h"
 
-#include "fault.h"
-#include "json.h"
 #include "node_steps.h"
 #include "text.h"
 

@@ -1,4 +1,4 @@
-#include "debug_jdb.h"
+#include "debug_node.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "debug_signals.h"
 #include "files.h"
 #include "libc_compat.h"
 
@@ -191,7 +190,7 @@ static char *breakpoint_command(const struct driver *d, const char *place)
 	return xasprintf("stop at %s%.*s%s", d->package, (int)(ending - name), name, ending + strlen(".java"));
 }
 
-static void run_command(struct driver *d, const char *line)
+static void run_jdb_command(struct driver *d, const char *line)
 {
 	char *command;
 	if (strcmp(line, "quit") == 0 || strcmp(line, "exit") == 0)
@@ -221,7 +220,7 @@ static void take_command(struct driver *d, bool can_read)
 	bool ended = can_read && line_fill(STDIN_FILENO, &d->typed, &got) == CHILD_EOF;
 	if (line_next(&d->typed, TEXT_MAX, ended, &line) != LINE_NONE) {
 		char *text = xasprintf("%.*s", SLICE_ARG(line));
-		run_command(d, text);
+		run_jdb_command(d, text);
 		free(text);
 	} else if (ended) {
 		finish(d);

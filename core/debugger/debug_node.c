@@ -11,8 +11,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "debug_jdb.h"
-#include "debug_signals.h"
 #include "files.h"
 #include "proto.h"
 #include "subprocess.h"

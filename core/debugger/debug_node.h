@@ -13,8 +13,11 @@
 #ifndef DLAB_DEBUG_NODE_H
 #define DLAB_DEBUG_NODE_H
 
+#include <signal.h>
+
 #include "child.h"
 #include "debugger_choice.h"
+#include "workspace.h"
 
 enum debug_note {
 	NOTE_LOADED = 'l',  /* the launcher for Python or Node.js is ready */
@@ -68,5 +71,39 @@ bool debug_node_uses_pdb(const struct debug_node *);
 int debug_node_attach(struct debug_node *, struct err *);
 /* Ends the node's input, and waits until the user has left the debugger. */
 void debug_node_finish(struct debug_node *);
+
+/* --- debug_program.c: which debugger suits a node's command, and the command to run under it --- */
+/* If dlab.json has a build command for `argv`, builds the program without optimization in `folder`, and never in the
+ * workspace. Returns the command that runs the result, or a copy of `argv`. Owned by the caller (command_free); NULL
+ * and an error if the build fails. */
+char **debug_program_build(const struct workspace *, char *const *argv, const char *folder, const char *scripts,
+	struct err *);
+/* Sets spec->debugger and spec->argv for a command. The caller owns the result, which is spec->argv (command_free).
+ * NULL and an error if the debugger is missing, or if there is none and spec->external is not set. */
+char **debug_program_choose(struct debug_spec *spec, char *const *argv, struct err *);
+
+/* --- debug_jdb.c: `dlab debug` for Java: the JVM's debug agent, and a process that drives jdb.
+ *
+ * jdb has no scripting language. The driver talks to it through pipes, steps the node into its next handler, and then
+ * passes the terminal's lines on. It translates the commands that the other debuggers have in common. */
+
+enum { JDB_EDITOR_PORT = 5005 }; /* the default of Java IDEs */
+
+/* The index of the word after -cp; 0 if the command has none. */
+size_t jdb_class_path_at(char *const *argv);
+/* The command with an agent on 127.0.0.1, whose port is put into the spec. Owned by the caller; NULL and an error. */
+char **jdb_add_agent(struct debug_spec *, char *const *argv, struct err *);
+/* Runs the driver in this process, which must be a new child. */
+_Noreturn void jdb_drive(const struct debug_spec *);
+
+/* --- debug_signals.c: the signals that `dlab debug` and its jdb driver poll for --- */
+struct debug_signals {
+	volatile sig_atomic_t interrupted; /* by SIGINT; the reader clears it */
+	volatile sig_atomic_t terminated;  /* by SIGTERM or SIGHUP */
+};
+
+extern struct debug_signals debug_signals;
+
+void debug_signals_catch(void);
 
 #endif

@@ -1,10 +1,9 @@
-#include "debug_program.h"
+#include "debug_node.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "debug_jdb.h"
 #include "files.h"
 #include "install_advice.h"
 #include "program_kind.h"

@@ -5,14 +5,12 @@
 #include <unistd.h>
 
 #include "byzantine_mark.h"
-#include "debug_timed.h"
 #include "node_start.h"
 #include "node_steps.h"
 #include "report.h"
 #include "stored_data.h"
 #include "text.h"
 #include "traced_step.h"
-#include "workspace.h"
 #include "writes.h"
 
 enum { EVENT_COLUMNS = 400, SLOW_STEP_S = 10, EXIT_WAIT_MS = 1000 };

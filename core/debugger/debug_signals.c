@@ -1,4 +1,4 @@
-#include "debug_signals.h"
+#include "debug_node.h"
 
 #include <stddef.h>
 

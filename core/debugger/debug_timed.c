@@ -1,4 +1,4 @@
-#include "debug_timed.h"
+#include "debug_replay.h"
 
 #include <stdlib.h>
 #include <sys/ioctl.h>

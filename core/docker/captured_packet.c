@@ -1,4 +1,4 @@
-#include "captured_packet.h"
+#include "packet_capture.h"
 
 #include <netinet/ip.h>
 #include <netinet/tcp.h>

@@ -1,6 +1,5 @@
-#include "compose_clashes.h"
+#include "compose_project.h"
 
-#include "compose_data.h"
 #include "docker_sweep.h"
 #include "owner.h"
 

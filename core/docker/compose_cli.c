@@ -1,4 +1,4 @@
-#include "compose_cli.h"
+#include "compose_project.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -7,7 +7,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "child.h"
 #include "guard.h"
 #include "subprocess.h"
 

@@ -1,4 +1,4 @@
-#include "compose_data.h"
+#include "compose_project.h"
 
 #include <ftw.h>
 #include <stdlib.h>

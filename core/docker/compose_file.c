@@ -1,4 +1,4 @@
-#include "compose_file.h"
+#include "compose_pods.h"
 
 #include <stdlib.h>
 

@@ -7,8 +7,6 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-#include "compose_data.h"
-#include "compose_file.h"
 #include "docker_sweep.h"
 #include "guard.h"
 

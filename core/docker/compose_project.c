@@ -5,12 +5,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "compose_clashes.h"
 #include "docker_image.h"
+#include "docker_pods.h"
 #include "docker_sweep.h"
 #include "file_list.h"
 #include "files.h"
-#include "own_container.h"
 #include "shaping.h"
 
 /* --- reading --- */

@@ -5,9 +5,54 @@
 #ifndef DLAB_COMPOSE_PROJECT_H
 #define DLAB_COMPOSE_PROJECT_H
 
-#include "compose_cli.h"
+#include <sys/types.h>
+
+#include "docker_api.h"
 #include "lanes.h"
 
+/* --- compose_cli.c: runs Docker Compose, version 2 or later: the plugin `docker compose`, or else
+ * `docker-compose` --- */
+
+struct guard;
+
+struct compose_cli {
+	bool is_plugin;
+	char *host; /* owned; the value of DOCKER_HOST, so that Compose uses the same engine as dlab */
+};
+
+struct compose_command {
+	json_t *words;        /* taken over; the arguments, as an array of strings */
+	struct slice input;   /* its stdin */
+	bool shows_progress;  /* its output goes to our stderr, and is not kept */
+	struct guard *guard;  /* borrowed; ends it if dlab is killed; or NULL */
+};
+
+/* A command that was started. All zero: none. */
+struct compose_process {
+	pid_t pid;    /* 0 once it has ended */
+	bool leads_group;
+	int out, err; /* files in memory */
+};
+
+int compose_cli_find(struct compose_cli *, const char *engine_socket, struct err *);
+void compose_cli_done(struct compose_cli *);
+
+/* As the user types it. */
+static inline const char *compose_cli_name(const struct compose_cli *cli)
+{
+	return cli->is_plugin ? "docker compose" : "docker-compose";
+}
+
+/* Runs a command to its end, and appends its stdout and stderr (either may be NULL). The error is Compose's own. */
+int compose_run(const struct compose_cli *, struct compose_command, struct buf *out, struct buf *warnings,
+	struct err *);
+int compose_spawn(struct compose_process *, const struct compose_cli *, struct compose_command, struct err *);
+/* Does not wait. 1 while it runs, 0 once it has succeeded, or -1 and Compose's error. */
+int compose_poll(struct compose_process *, struct err *);
+/* Ends it, if it still runs. */
+void compose_stop(struct compose_process *);
+
+/* --- compose_project.c --- */
 enum { COMPOSE_CONTAINER_NAME_MAX = 120 };
 
 /* One container. */
@@ -63,5 +108,36 @@ static inline bool compose_is_external(const json_t *network_or_volume)
 	const json_t *external = json_get(network_or_volume, "external");
 	return external && !json_is_false(external);
 }
+
+/* --- compose_clashes.c: fits a Compose project in beside the containers and networks that already exist, or refuses
+ * it.
+ *
+ * A run is a Compose project of its own. Under the user's project name, Compose would take the user's stopped
+ * containers and ours for replicas and remove the surplus, and `docker compose run` would recreate ours, which differ
+ * from the file. So only the volumes, and the names and subnets in the file, are shared with `docker compose up`. */
+
+/* Changes nothing in the engine. In the project, it marks the container names that are taken, and makes the networks
+ * that exist external. The error says what the user can do, which is never to remove something. */
+int compose_resolve_clashes(struct docker *, struct compose_project *, struct err *);
+
+/* --- compose_data.c: finds other containers that write to a service's data, which two servers would corrupt.
+ *
+ * A service's data are the named volumes and the folders that it mounts for writing, apart from folders of source code.
+ * A "container" is an element of the engine's /containers/json. */
+
+#define COMPOSE_LABEL_PROJECT "com.docker.compose.project"
+
+/* Borrowed from the container. */
+const char *container_name(const json_t *container);
+/* Also while it is paused or restarting. */
+bool container_is_running(const json_t *container);
+/* Whether Compose created it for a service, and not for one `docker compose run`. */
+bool container_is_service(const json_t *container);
+
+/* The volume or folder, if the container is another copy of the node's service and writes to its data; otherwise NULL.
+ * A container with a different command, such as a backup, is not a copy. `own` is the node's container. Before that
+ * exists it is NULL, and any container that mounts the data at the same path counts. Borrowed from `other`. */
+const char *compose_contested_data(struct docker *, const struct compose_project *, int node, const json_t *own,
+	const json_t *other);
 
 #endif

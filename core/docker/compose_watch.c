@@ -1,4 +1,4 @@
-#include "compose_watch.h"
+#include "compose_pods.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,9 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "compose_data.h"
 #include "docker_sweep.h"
-#include "docker_talk.h"
 
 enum { LAST_LINES_WAIT_MS = 1000, STREAMS_AT_ONCE = 32, TAG_EVENTS = NODES_MAX };
 

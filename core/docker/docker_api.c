@@ -7,7 +7,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "docker_where.h"
 #include "install_advice.h"
 #include "out_of_memory.h"
 #include "libcurl.h"

@@ -9,7 +9,7 @@
 
 #include <poll.h>
 
-#include "base.h"
+#include "child.h"
 #include "json.h"
 
 struct docker;
@@ -27,7 +27,7 @@ struct docker_call {
 	char what[64];    /* for sentences: "POST /containers/create" */
 };
 
-/* Finds the engine (docker_where.h), speaks to it, agrees on a version. */
+/* Finds the engine (docker_where.c), speaks to it, agrees on a version. */
 struct docker *docker_open(struct err *);
 /* An engine at a known socket. */
 struct docker *docker_open_at(const char *socket, struct err *);
@@ -59,5 +59,44 @@ int docker_do(struct docker *, const char *method, json_t *body, json_t **reply,
 int docker_attach(const struct docker *, const char *id, struct err *);
 /* The body of a GET that goes on, such as /events, on a descriptor that the caller owns. -1 and an error. */
 int docker_stream(const struct docker *, const char *path, struct err *);
+
+/* --- docker_where.c: which Docker engine is meant, found as the docker command finds it: DOCKER_HOST, then the context
+ * (DOCKER_CONTEXT, or currentContext in config.json), then the usual socket, then that of a rootless engine. Only
+ * engines with a unix socket on this machine will do: the nodes' folder is mounted into their containers --- */
+
+/* The path of the socket; owned by the caller. NULL and a sentence that says what to do. */
+char *docker_where(struct err *);
+/* The `proxies` of config.json for that engine, as the build arguments that the docker command would pass, such as
+ * HTTP_PROXY. The caller owns the object, which may be empty. */
+json_t *docker_proxy_arguments(void);
+
+/* --- docker_talk.c: lines to a container and from it, over the stream that docker_attach gives. What it does not take
+ * at once waits here; what comes is unpacked from the engine's frames (stream, 0, 0, 0, length in 4 bytes, big end
+ * first), and of its stdout the whole lines are given. Never waits --- */
+
+/* What its lines are made of. The engine's events, and the output of a container with a terminal, have no frames. */
+enum talk_framing { TALK_STDOUT, TALK_STDOUT_AND_STDERR, TALK_UNFRAMED };
+
+/* All zero but for fd. */
+struct talk {
+	int fd;                /* borrowed */
+	enum talk_framing framing;
+	struct buf out;        /* what has not gone out; from out_at */
+	size_t out_at;
+	struct buf frames;     /* what has come and is packed; from frames_at */
+	size_t frames_at;
+	struct line_buf lines; /* its stdout */
+};
+
+/* Put together a line; talk_flush sends it. */
+#define talk_buf(t) (&(t)->out)
+/* An end of the other side is seen when it is read. */
+void talk_flush(struct talk *);
+bool talk_waits(const struct talk *);
+/* Takes what has come. False: the stream has ended. */
+bool talk_read(struct talk *);
+/* The next whole line, borrowed until the next call. False: there is none yet. */
+bool talk_next(struct talk *, struct slice *line);
+void talk_done(struct talk *);
 
 #endif

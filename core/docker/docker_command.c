@@ -6,11 +6,10 @@
 #include <unistd.h>
 
 #include "box.h"
+#include "docker_api.h"
 #include "docker_image.h"
 #include "docker_pods.h"
 #include "docker_sweep.h"
-#include "docker_talk.h"
-#include "own_container.h"
 
 enum { MEMORY_MB = 2048, THREADS = 512, LOOK_EVERY_MS = 500 };
 

@@ -1,4 +1,4 @@
-#include "docker_compat.h"
+#include "docker_pods.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "docker_dial.h"
+#include "docker_pods.h"
 
 #include <errno.h>
 #include <fcntl.h>

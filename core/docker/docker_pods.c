@@ -14,12 +14,8 @@
 #include "guard.h"
 #include "lab_sdk.h"
 #include "node_start.h"
-#include "own_container.h"
-#include "proto.h"
-#include "server_image.h"
 #include "server_node.h"
 #include "status_line.h"
-#include "virtual_env.h"
 #include "workspace.h"
 
 #define HARNESS_FOLDER "/dlab-harness" /* docker/pod.h */

@@ -8,11 +8,49 @@
 #define DLAB_DOCKER_PODS_H
 
 #include "docker_api.h"
-#include "docker_compat.h"
-#include "docker_dial.h"
 #include "fabric.h"
 #include "shaping.h"
 
+/* --- docker_compat.c: the differences between Docker, rootless Docker and Podman that affect dlab --- */
+struct engine_features {
+	/* Container uid 0 is the user who runs the engine. Every other uid maps to a subordinate uid, which has no access
+	 * to that user's private files (docs.docker.com/engine/security/rootless/uid-gid-mapping). */
+	bool rootless;
+	/* False if the engine ignores memory and process limits and cannot pause containers. */
+	bool cgroups;
+	/* Podman fills a tmpfs with the files that it covers unless told "notmpcopyup", which Docker rejects. */
+	bool tmpfs_copies_up;
+	bool has_rto_max;     /* its kernel, which may not be ours, has net.ipv4.tcp_rto_max_ms */
+};
+
+int docker_features(struct docker *d, struct engine_features *features, struct err *e);
+/* Whether creating a network failed because its subnet is in use. */
+bool docker_error_is_subnet_conflict(const struct err *e);
+/* Whether kill, pause or unpause failed because the container has already exited. */
+bool docker_error_is_not_running(const struct err *e);
+
+/* --- docker_dial.c: how the harness stands in the clients' pod without being in it: the pod's agent makes TCP sockets
+ * there and passes them on (pass.h). A socket belongs to the network in which it was made, whoever connects it.
+ *
+ * The harness listens on a unix socket in a folder of its own, which is mounted into the agent's container; the agent
+ * connects, says the run's token, and gives a socket for each byte that it gets.
+ * That needs an engine on this machine. */
+
+struct dial {
+	char *folder;   /* owned; to be mounted */
+	int listener, agent; /* -1: closed */
+};
+
+/* Makes the folder below `parent` and listens. */
+int dial_open(struct dial *, const char *parent, struct err *);
+/* Once the agent has said that it is there. */
+int dial_accept(struct dial *, uint64_t token, struct err *);
+/* A TCP socket of the clients' pod: not blocking, not connected, owned by the caller. -1: errno says why. */
+int dial_socket(struct dial *);
+/* Closes all and removes the folder. All zero is harmless. */
+void dial_done(struct dial *);
+
+/* --- docker_pods.c --- */
 enum {
 	/* More than a node may have, so that it is seen to have too much (hoard.h). Its files are memory, too. */
 	POD_DISK_MB = NODE_DISK_MB + 64, POD_TMP_MB = 64, POD_MEMORY_MB = NODE_MEMORY_MB + POD_DISK_MB + POD_TMP_MB,
@@ -30,7 +68,7 @@ struct pods {
 	const struct cluster *cluster; /* borrowed */
 	struct docker *docker;         /* owned */
 	struct engine_features engine;
-	json_t *own_container;         /* owned; see own_container.h */
+	json_t *own_container;         /* owned; see own_container.c */
 	const char *image;             /* borrowed or static; the nodes' image */
 	char run[64];                  /* the network's name, and the beginning of all others */
 	int count;                     /* of pods: the nodes', and the clients' where there is one */
@@ -80,5 +118,25 @@ int pods_probe(struct docker *, struct shaping *, struct err *);
 /* What the engine is told of each container of ours: it has no rights, writes to its mounts only (taken over), and uses
  * no more memory and processes than that. */
 json_t *pods_limits(int memory_mb, int threads, json_t *mounts);
+
+/* --- own_container.c: the container that dlab itself runs in, when it uses the engine that runs that container.
+ *
+ * The nodes' containers are then its siblings. The engine resolves the source of a bind mount on its own host, so
+ * dlab's paths must be translated, and the process IDs that the engine reports are not those that dlab sees. */
+
+enum { CONTAINER_ID_LENGTH = 64 };
+
+/* Finds the container's ID in the text of /proc/self/mountinfo. */
+bool own_container_id(const char *mountinfo, char id[CONTAINER_ID_LENGTH + 1]);
+/* The engine's description of dlab's container; owned. NULL if dlab is not in a container of this engine. The
+ * functions below accept that NULL. */
+json_t *own_container_inspect(struct docker *);
+/* The engine's path for an absolute path without symbolic links; owned. NULL and an error if it is in no mount. */
+char *own_container_host_path(const json_t *container, const char *path, struct err *);
+bool own_container_sees_host_pids(const json_t *container);
+
+/* --- virtual_env.c: finds the packages of a Python virtual environment (PEP 405) --- */
+/* The real path of site-packages if `program` is an environment's interpreter, or NULL. The caller frees it. */
+char *virtual_env_packages(const char *program);
 
 #endif

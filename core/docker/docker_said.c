@@ -1,4 +1,4 @@
-#include "docker_said.h"
+#include "fabric_docker.h"
 
 #include <stdlib.h>
 

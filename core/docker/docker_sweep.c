@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "compose_data.h"
+#include "compose_project.h"
 #include "owner.h"
 
 enum { SESSION_LIMIT_MS = 10000, BEFORE_RUN_LIMIT_MS = 500, PAUSE_MS = 50 };

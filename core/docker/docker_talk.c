@@ -1,4 +1,4 @@
-#include "docker_talk.h"
+#include "docker_api.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,10 +1,8 @@
-#include "docker_where.h"
+#include "docker_api.h"
 
 #include <dirent.h>
 #include <stdlib.h>
 #include <unistd.h>
-
-#include "json.h"
 
 enum { CONFIG_LIMIT = 4 << 20 };
 static const char usual_socket[] = "/var/run/docker.sock";

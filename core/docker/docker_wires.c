@@ -1,4 +1,4 @@
-#include "docker_wires.h"
+#include "fabric_docker.h"
 
 #include <stdlib.h>
 

@@ -11,7 +11,7 @@
  * packets are captured instead (packet_capture.h).
  *
  * The nodes of a Compose project use sockets too. Compose starts them (compose_pods.h), and their starts, logs and
- * exits are reported by compose_watch.h instead of their agents.
+ * exits are reported by compose_watch.c instead of their agents.
  *
  * The link faults of one instant form one change, which is applied before anything else happens (apply_change). */
 #include "fabric.h"
@@ -29,11 +29,9 @@
 #include "byzantine_rules.h"
 #include "child.h"
 #include "compose_pods.h"
-#include "compose_watch.h"
+#include "docker_api.h"
 #include "docker_pods.h"
-#include "docker_said.h"
-#include "docker_talk.h"
-#include "docker_wires.h"
+#include "fabric_docker.h"
 #include "fault_support.h"
 #include "guard.h"
 #include "hoard.h"

@@ -1,4 +1,4 @@
-#include "own_container.h"
+#include "docker_pods.h"
 
 #include <stdlib.h>
 

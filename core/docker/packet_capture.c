@@ -3,8 +3,6 @@
 #include <arpa/inet.h>
 #include <stdlib.h>
 
-#include "captured_packet.h"
-
 enum {
 	MARK_DSCP = 3,              /* from the pool for local use (RFC 2474, section 6) */
 	WHOLE_MARK_DSCP = 7,        /* likewise, for a large packet that is logged in full */

@@ -1,4 +1,4 @@
-#include "runtime_image.h"
+#include "docker_image.h"
 
 #include <stdio.h>
 #include <stdlib.h>

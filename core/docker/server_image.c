@@ -1,4 +1,3 @@
-#include "server_image.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "virtual_env.h"
+#include "docker_pods.h"
 
 #include <dirent.h>
 #include <stdlib.h>

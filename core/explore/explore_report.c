@@ -1,4 +1,4 @@
-#include "explore_report.h"
+#include "explorer.h"
 
 #include "text.h"
 

@@ -1,9 +1,8 @@
-#include "explore_session.h"
+#include "explorer.h"
 
 #include <stdlib.h>
 
 #include "build_id.h"
-#include "explore_report.h"
 #include "files.h"
 #include "node_fingerprint.h"
 #include "workspace.h"

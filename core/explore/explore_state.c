@@ -1,10 +1,9 @@
-#include "explore_state.h"
+#include "explorer.h"
 
 #include <stdlib.h>
 
 #include "files.h"
 #include "format_version.h"
-#include "json.h"
 
 enum { FORMAT = 1, FILE_MAX = 1 << 16 };
 

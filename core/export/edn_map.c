@@ -1,4 +1,4 @@
-#include "edn_map.h"
+#include "export_edn.h"
 
 #include <stdio.h>
 

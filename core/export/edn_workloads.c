@@ -1,7 +1,6 @@
-#include "edn_workloads.h"
+#include "export_edn.h"
 
 #include "canon.h"
-#include "edn_write.h"
 #include "proto.h"
 
 /* --- values --- */

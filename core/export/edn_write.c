@@ -1,4 +1,4 @@
-#include "edn_write.h"
+#include "export_edn.h"
 
 #include <ctype.h>
 

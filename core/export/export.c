@@ -4,7 +4,7 @@
 
 #include "byzantine_mark.h"
 #include "event_types.h"
-#include "export_plot.h"
+#include "plot_svg.h"
 #include "rows.h"
 #include "text.h"
 

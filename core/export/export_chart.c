@@ -1,4 +1,4 @@
-#include "export_chart.h"
+#include "export_player.h"
 
 #include "observer.h"
 #include "run_picture.h"

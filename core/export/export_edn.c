@@ -4,8 +4,6 @@
 #include <stdlib.h>
 
 #include "canon.h"
-#include "edn_workloads.h"
-#include "edn_write.h"
 #include "export.h"
 #include "proto.h"
 

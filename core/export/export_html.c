@@ -5,10 +5,10 @@
  * and one script, its policy forbids any other, no text of the run ever stands in a tag, and all of it is escaped. */
 #include "code_findings.h"
 #include "export_player.h"
-#include "export_plot.h"
 #include "advice.h"
 #include "explanation.h"
 #include "export_scene.h"
+#include "plot_svg.h"
 #include "repeat_command.h"
 #include "text.h"
 #include "workspace.h"

@@ -4,8 +4,6 @@
  * The board is the one of the dashboard (board.h): it is folded here, and the page only shows it. */
 #include "board.h"
 #include "byzantine_mark.h"
-#include "export.h"
-#include "export_chart.h"
 #include "export_player.h"
 #include "lab_terms.h"
 #include "reachability.h"

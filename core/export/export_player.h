@@ -13,4 +13,9 @@ int player_key(char *out, size_t size, struct err *);
  * long run those are the last ones, and *left are missing. */
 uint64_t player_add(struct export *, const char *key, uint64_t *left, struct err *);
 
+/* --- export_chart.c: the lab's picture (chart.h) as data for the exported page. player.js describes its form --- */
+/* Appends a JSON value for a page with the events `first` to `last`. It is null if the page is limited to some nodes or
+ * message types, because a picture would reveal the others. */
+void export_chart(struct export *, struct buf *json, uint64_t first, uint64_t last, struct err *);
+
 #endif

@@ -1,7 +1,6 @@
 /* export_plot.c - panels on one time axis: the faults, latency, throughput, and the throughput of each node.
  *
  * No information is in colour alone: a success is a dot or a bar, an error a cross, and a timeout a triangle. */
-#include "export_plot.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -1,10 +1,9 @@
-#include "maelstrom_figures.h"
+#include "maelstrom_store.h"
 
 #include <stdlib.h>
 
 #include "canon.h"
 #include "counter_sums.h"
-#include "edn_write.h"
 #include "set_workload.h"
 #include "txn_verdict.h"
 

@@ -1,8 +1,4 @@
-#include "maelstrom_results.h"
-
-#include "edn_workloads.h"
-#include "edn_write.h"
-#include "maelstrom_figures.h"
+#include "maelstrom_store.h"
 
 static void add_valid(struct edn_map *m, enum verdict v)
 {

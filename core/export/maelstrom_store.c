@@ -6,10 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "export_edn.h"
-#include "export_plot.h"
 #include "files.h"
-#include "maelstrom_results.h"
+#include "plot_svg.h"
 
 #define STORE "store"
 

@@ -1,6 +1,5 @@
 #include "plot_svg.h"
 
-#include "export.h"
 #include "tint.h"
 
 static const char

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "maelstrom_settings.h"
+#include "maelstrom.h"
 #include "runfile.h"
 #include "scenario_test.h"
 #include "server_node.h"

@@ -6,8 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "demo_nodes.h"
 #include "fault_schedule.h"
+#include "lesson_files.h"
 #include "maelstrom.h"
 #include "registry.h"
 #include "scenario_test.h"

@@ -8,7 +8,6 @@
  *   idle --line--> stepping --done--> idle        stepping --end of file, flood, time--> down
  *
  * A program that knows nothing of this answers init and never says done: sim_own.c. */
-#include "fabric.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,7 +2,6 @@
  *
  * It wraps a simulation that has one more node, with the name of the first twin. Faults and requests for that name go
  * to both twins, and their events come back on one lane. The inner lanes of services and clients are higher by one. */
-#include "fabric_twins.h"
 
 #include <stdlib.h>
 

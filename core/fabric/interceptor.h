@@ -8,8 +8,7 @@
 #ifndef DLAB_INTERCEPTOR_H
 #define DLAB_INTERCEPTOR_H
 
-#include "event.h"
-#include "proto.h"
+#include "fabric.h"
 
 enum { DELIVERIES_MAX = 3 };
 
@@ -34,5 +33,8 @@ struct interceptor {
 	/* A client's request on its way to twin A and twin B. Only `body` and `delay_ns` count. */
 	void (*request)(void *ctx, struct delivery both[2]);
 };
+
+/* --- fabric_twins.c: replaces fabric_sim in a run whose interceptor names a twin (interceptor.h) --- */
+extern const struct fabric_ops fabric_twins;
 
 #endif

@@ -4,11 +4,9 @@
 
 #include "box.h"
 #include "fork_server.h"
-#include "host_command.h"
 #include "node_pool.h"
 #include "program_kind.h"
 #include "runtime_pool.h"
-#include "snapshot_start.h"
 #include "stranger.h"
 
 enum repeat { REPEAT_NONE, REPEAT_FAILURE, REPEAT_LOST_HOST };

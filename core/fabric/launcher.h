@@ -58,4 +58,12 @@ struct launch_summary launcher_summary(const struct launcher *);
 /* The processor time of the kept processes, which getrusage does not count before they end. */
 int64_t launcher_cpu_ns(const struct launcher *);
 
+/* --- snapshot_start.c: starts a Python node from a snapshot (snapshot_server.c), in the sandbox or in virtual
+ * time --- */
+
+struct snapshot_servers;
+
+/* Returns NULL if the node has started, and otherwise why not (static). The servers may be NULL. */
+const char *snapshot_start_node(struct snapshot_servers *, const struct launch *, struct child *);
+
 #endif

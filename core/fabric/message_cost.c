@@ -1,8 +1,6 @@
-#include "message_cost.h"
+#include "fabric_sim.h"
 
 #include <stdlib.h>
-
-#include "fault.h"
 
 enum { UNICODE_ESCAPE_BYTES = sizeof "\\u0000" - 1 };
 

@@ -4,8 +4,8 @@
 
 #include "child.h"
 #include "hoard.h"
+#include "json.h"
 #include "route.h"
-#include "user_ids.h"
 #include "vtime.h"
 
 enum { NODE_HOST_ENTRIES = NODES_MAX + 2 /* with HOSTNAME */ };
@@ -47,5 +47,19 @@ char **node_environment(const struct router *, int64_t now, int node);
 bool node_hoards(const struct cluster *, const struct child *, int node, char why[HOARD_TEXT_MAX]);
 /* All zero unless nodes run as separate users. */
 struct user_ids node_user(const struct cluster *, int node);
+
+/* --- start_report.c: how the nodes of a run started, as reports and run files give it:
+ *
+ *   {"method": "cold", "reason": "...", "fallback": true, "unconfirmed": true}
+ *
+ * The keys are the fields of struct launch_summary. All but the first may be absent. */
+
+struct launcher;
+
+/* Of the launcher's last run. Owned by the caller. */
+json_t *start_report(const struct launcher *);
+/* The reason, if the run fell back to cold starts; borrowed. Otherwise NULL. This and the next accept NULL. */
+const char *start_report_fallback(const json_t *);
+bool start_report_is_unconfirmed(const json_t *);
 
 #endif

@@ -1,10 +1,10 @@
-#include "snapshot_start.h"
+#include "launcher.h"
 
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "box.h"
-#include "snapshot_server.h"
+#include "fork_server.h"
 #include "workspace.h"
 
 struct copy_order {

@@ -1,4 +1,4 @@
-#include "start_report.h"
+#include "node_start.h"
 
 #include "launcher.h"
 

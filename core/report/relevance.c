@@ -1,4 +1,4 @@
-#include "relevance.h"
+#include "report.h"
 
 #include <ctype.h>
 #include <stdio.h>

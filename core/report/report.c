@@ -3,7 +3,6 @@
 #include "course_text.h"
 #include "course_view.h"
 #include "phase_log.h"
-#include "relevance.h"
 #include "status_line.h"
 
 #include <math.h>
@@ -12,8 +11,8 @@
 #include "catalogue.h"
 #include "export.h"
 #include "no_verdict.h"
+#include "node_start.h"
 #include "out_of_memory.h"
-#include "start_report.h"
 #include "text.h"
 
 enum {

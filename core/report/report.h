@@ -2,7 +2,6 @@
 #ifndef DLAB_REPORT_H
 #define DLAB_REPORT_H
 
-#include "jobs.h"
 #include "needed_faults.h"
 #include "style.h"
 
@@ -41,7 +40,7 @@ struct lab_report {
 	const char *own_command;   /* borrowed; what repeats it, if that is not `dlab test`. Its test has no points */
 	int64_t real_ns;
 	bool is_recorded;          /* in the learner's progress */
-	bool verbose;              /* whole verdicts, and all measures and warnings (relevance.h) */
+	bool verbose;              /* whole verdicts, and all measures and warnings (relevance.c) */
 	bool brief;                /* of a failure only what was expected, what was seen, and where to look */
 };
 
@@ -105,5 +104,13 @@ json_t *report_json(const struct lab_report *);
  * As safe as export's: no script, nothing from elsewhere, all text of nodes escaped. */
 void report_html(FILE *, const struct lab_report *);
 void report_junit(FILE *, const struct lab_report *labs, size_t n);
+
+/* --- relevance.c: which measures and warnings `dlab test` prints without -v. JSON output always has all of them --- */
+/* The lab's lesson on one line. Owned by the caller; NULL if there is none. */
+char *lesson_on_one_line(const struct lab *);
+/* It has a limit, or the lesson names it. Without a lesson, every measure is relevant. */
+bool measure_is_relevant(const struct measure *, const char *lesson);
+/* Of a pass: it is about a mistake of the node. Of a failure: it may explain that failure. */
+bool warning_is_relevant(const struct result *, const struct warning *);
 
 #endif

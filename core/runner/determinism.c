@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "store_amend.h"
+#include "store_meta.h"
 
 enum { SHOWN = 300 };
 

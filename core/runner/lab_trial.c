@@ -1,4 +1,4 @@
-#include "lab_trial.h"
+#include "trials.h"
 
 struct trial_run {
 	const struct lab_trial *trial;

@@ -1,8 +1,7 @@
-#include "scenario_trial.h"
+#include "trials.h"
 
 #include <stdlib.h>
 
-#include "jobs.h"
 #include "reference.h"
 #include "workspace.h"
 

@@ -16,13 +16,12 @@
 #include "box_keeper.h"
 #include "box_toolchains.h"
 #include "files.h"
-#include "go_cache.h"
+#include "fork_server.h"
 #include "guard.h"
 #include "hoard.h"
 #include "install_advice.h"
 #include "lanes.h"
 #include "machine_resources.h"
-#include "snapshot_server.h"
 #include "workspace.h"
 
 extern char **environ;

@@ -7,7 +7,7 @@
  *        └──parent of──▶ the node, and the sweeper, which ends all that the node leaves
  *
  * Namespaces are dear, and a node that only computes, reads and writes leaves nothing in them, nor in /tmp. So the next
- * life of that node finds the same ones; a keeper whose box holds traces ends, and there is a new one (box_trace.h).
+ * life of that node finds the same ones; a keeper whose box holds traces ends, and there is a new one (box_trace.c).
  *
  * It needs no rights beyond those of an ordinary user, where the kernel lets these make namespaces. Linux 5.12. */
 #ifndef DLAB_BOX_H
@@ -27,15 +27,15 @@ void box_use_path(void);
 /* What it sees of the run's folder. */
 #define BOX_DATA "/dlab/data"
 #define BOX_CLOCK "/dlab/clock.so" /* the library of rough_clock.h */
-#define BOX_NODE_HOST "/dlab/node_host" /* host_command.h */
+#define BOX_NODE_HOST "/dlab/node_host" /* host_command.c */
 
 struct box {
 	const char *home;     /* where it starts */
 	bool home_is_written; /* for a build; else nothing there can be changed */
 	const char *data;     /* a folder that it may write to: it is at BOX_DATA; or NULL */
-	const char *go_cache; /* go_cache.h; or NULL */
+	const char *go_cache; /* go_cache.c; or NULL */
 	bool network;         /* this machine's; else it has none */
-	bool once;            /* it serves one life, and is not watched (box_trace.h): that would hide socket() from vtime */
+	bool once;            /* it serves one life, and is not watched (box_trace.c): that would hide socket() from vtime */
 	bool keeps_time;      /* it calls vtime_enter (vtime.h), and box_start does not wait for its program */
 };
 

@@ -16,9 +16,6 @@
 #include <unistd.h>
 
 #include "libc_compat.h"
-#include "box_limits.h"
-#include "box_room.h"
-#include "box_trace.h"
 #include "vtime.h"
 
 #define KEEPER_NAME "lab-box"
@@ -39,7 +36,7 @@ struct keeper {
 	int data;    /* the folder with all data folders */
 	int numbers; /* of processes, of whoever writes there: the last one that was given */
 	int own_pids, node_pids; /* the two PID namespaces */
-	int watch;   /* box_trace.h */
+	int watch;   /* box_trace.c */
 	int64_t tmp_changed;
 	bool once, used;
 	struct buf texts;

@@ -1,4 +1,4 @@
-#include "box_limits.h"
+#include "box_keeper.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
  *   /proc/data    the folder with all data folders     /proc/none   an empty one
  *   /proc/system  the machine's /proc: who sees none may not mount one
  */
-#include "box_room.h"
+#include "box_keeper.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -26,9 +26,8 @@
 
 #include "box_toolchains.h"
 #include "files.h"
-#include "go_cache.h"
-#include "host_command.h"
 #include "rough_clock.h"
+#include "runtime_pool.h"
 #include "workspace.h"
 
 #define OLD "/old"

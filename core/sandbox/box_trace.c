@@ -1,4 +1,4 @@
-#include "box_trace.h"
+#include "box_keeper.h"
 
 #include <linux/audit.h>
 #include <linux/filter.h>
@@ -11,8 +11,6 @@
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
-
-#include "base.h"
 
 #if defined(__x86_64__)
 #define OURS AUDIT_ARCH_X86_64

@@ -1,4 +1,4 @@
-#include "go_cache.h"
+#include "box_keeper.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "box.h"
 #include "files.h"
 #include "workspace.h"
 

@@ -1,4 +1,4 @@
-#include "demo_nodes.h"
+#include "lesson_files.h"
 
 #include <stdlib.h>
 

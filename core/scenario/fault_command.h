@@ -8,9 +8,18 @@
 #ifndef DLAB_FAULT_COMMAND_H
 #define DLAB_FAULT_COMMAND_H
 
-#include "named_partition.h"
 #include "roles.h"
 
+/* --- named_partition.c: the commands `isolate`, `halves`, `bridge` and `ring`, which stand for lists of cuts --- */
+enum { NAMED_PARTITION_CUTS_MAX = NODES_MAX };
+
+bool named_partition_exists(struct slice name);
+/* `node` is the command's argument, and may be empty. Returns the number of cuts, or -1 and an error. Except for
+ * `ring`, there are two: one for each direction. */
+int named_partition_cuts(const struct lanes *, struct slice name, struct slice node,
+	struct fault out[NAMED_PARTITION_CUTS_MAX], struct err *);
+
+/* --- fault_command.c --- */
 enum { RUN_FAULTS_MAX = NAMED_PARTITION_CUTS_MAX }; /* that one command stands for */
 
 /* The first word of a fault or a request. */

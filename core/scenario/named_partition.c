@@ -1,4 +1,4 @@
-#include "named_partition.h"
+#include "fault_command.h"
 
 #include "scenario_syntax.h"
 

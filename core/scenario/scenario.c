@@ -5,8 +5,7 @@
 #include <strings.h>
 
 #include "run_command.h"
-#include "scenario_marks.h"
-#include "scenario_settings.h"
+#include "scenario_parts.h"
 #include "scenario_syntax.h"
 #include "scenario_variables.h"
 #include "text.h"

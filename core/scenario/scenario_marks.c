@@ -1,4 +1,4 @@
-#include "scenario_marks.h"
+#include "scenario_parts.h"
 
 #include <strings.h>
 

@@ -7,7 +7,7 @@
 #include "portable_command.h"
 #include "run_command.h"
 #include "scenario_syntax.h"
-#include "store_amend.h"
+#include "store_meta.h"
 #include "text.h"
 
 enum { CAPTION_COLUMNS = 70 };

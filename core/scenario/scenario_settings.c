@@ -1,4 +1,4 @@
-#include "scenario_settings.h"
+#include "scenario_parts.h"
 
 #include <ctype.h>
 #include <stdlib.h>

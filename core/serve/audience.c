@@ -3,11 +3,9 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "http_json.h"
+#include "gateway.h"
 #include "live_report.h"
-#include "page_requests.h"
 #include "share_link.h"
-#include "visitor_policy.h"
 
 enum { CLOCK_STOPPED_MS = 800 }; /* longer than a frame of a busy dashboard */
 

@@ -5,9 +5,39 @@
 
 #include "http_server.h"
 #include "page_feeds.h"
-#include "serve_options.h"
-#include "visitors.h"
 
+/* --- visitors.c: who uses a served cluster: each visitor's node and rate limits. None of this is stored.
+ *
+ * A browser identifies itself with a random string. Anyone can invent more of those, so a full room takes a seat from
+ * the network address that has the most. Addresses have no other limit, because a whole class may share one. */
+
+enum { VISITORS_MAX = 120, VISITOR_ID_BYTES = 32, VISITOR_ABSENT_S = 60 };
+
+struct visitor {
+	char id[VISITOR_ID_BYTES + 1];
+	uint64_t peer;   /* http_peer */
+	int node;
+	int64_t seen_ns; /* in real time, like the two below; 0: the seat has never been used */
+	int64_t requests_ns, refreshes_ns; /* when each allowance is full again */
+	int pending;     /* requests; they stay with the seat if it changes hands */
+};
+
+/* All zero but for the nodes. */
+struct visitors {
+	lane_set nodes; /* over which they are spread; not empty */
+	struct visitor seat[VISITORS_MAX];
+};
+
+/* Finds or seats the visitor; NULL if the room is full. Someone who comes back keeps `former_node`; or LANE_NONE. */
+struct visitor *visitors_admit(struct visitors *, const char *id, uint64_t peer, int former_node);
+/* Frees every seat. */
+void visitors_dismiss(struct visitors *);
+int visitors_at(const struct visitors *, int node);
+/* Each uses up a part of the visitor's allowance, and is false if none is left. */
+bool visitor_may_request(struct visitor *);
+bool visitor_may_refresh(struct visitor *);
+
+/* --- audience.c --- */
 struct outcome_counts {
 	int64_t second; /* of real time; unused in a total */
 	int count[VISITOR_OUTCOMES];
@@ -42,5 +72,15 @@ void audience_call(struct audience *, struct http_request *, int node, json_t *b
 void audience_see_report(struct audience *, const json_t *report);
 /* The member "audience" of STORE_SERVING, which the caller owns. NULL if the run is private and no page is open. */
 json_t *audience_status(const struct audience *);
+
+/* --- visitor_policy.c: what the visitors of a shared run may send: the lab's data requests, as declared, and
+ * short --- */
+
+enum { VISITOR_TEXT_CHARACTERS = 140, VISITOR_REQUEST_BYTES = 1000 };
+
+/* The lab declares it, and not as CALL_PRIVATE. */
+bool visitor_may_send(const struct served_requests *, const char *type);
+/* For a type that visitors may send. `node` is a node, ALL_NODES or ANY_NODE. 0, or -1 and an error for the visitor. */
+int visitor_check_request(const struct served_requests *, int node, json_t *body, struct err *);
 
 #endif

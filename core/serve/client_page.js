@@ -1,4 +1,4 @@
-// The page of a served cluster; page_routes.h describes its data. Text from nodes and visitors enters the document
+// The page of a served cluster; gateway.h describes its data. Text from nodes and visitors enters the document
 // only through `element`, as text nodes.
 /// <reference lib="dom.iterable" />
 "use strict";

@@ -1,4 +1,4 @@
-#include "client_traffic.h"
+#include "port_forward.h"
 
 #include <stdlib.h>
 

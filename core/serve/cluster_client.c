@@ -4,9 +4,6 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "request_routing.h"
-#include "run_command.h"
-
 enum { ELECTION_RETRY_MS = 100, SILENCE_MS = 1000 };
 _Static_assert((int)PENDING_CALLS_MAX < (int)LIVE_PENDING_MAX, "a request must still be possible at the prompt");
 

@@ -1,9 +1,9 @@
-#include "curl_examples.h"
+#include "served_requests.h"
 
 #include <ctype.h>
 
+#include "audience.h"
 #include "request_examples.h"
-#include "visitor_policy.h"
 
 /* It needs no quoting, and a form does not change its type. */
 static bool fits_form(const json_t *value)

@@ -5,14 +5,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "curl_examples.h"
-#include "http_json.h"
-#include "listener.h"
-#include "page_routes.h"
-#include "request_body.h"
-#include "run_command.h"
 #include "share_link.h"
-#include "visitor_policy.h"
 
 enum { SESSION_BYTES = 100 }; /* room for the fields that the client adds */
 

@@ -1,4 +1,4 @@
-#include "http_json.h"
+#include "gateway.h"
 
 #include "field.h"
 #include "text.h"

@@ -1,4 +1,4 @@
-#include "listener.h"
+#include "http_server.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

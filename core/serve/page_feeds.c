@@ -2,10 +2,7 @@
 
 #include <stdlib.h>
 
-#include "page_posts.h"
-#include "page_requests.h"
 #include "request_examples.h"
-#include "run_command.h"
 
 enum {
 	FEED_EVERY_MS = 1000,

@@ -1,4 +1,4 @@
-#include "page_posts.h"
+#include "page_feeds.h"
 
 #include <stdlib.h>
 

@@ -1,10 +1,8 @@
-#include "page_requests.h"
+#include "page_feeds.h"
 
+#include "audience.h"
 #include "calls.h"
-#include "curl_examples.h"
-#include "lab_page.h"
 #include "request_examples.h"
-#include "visitor_policy.h"
 
 static json_t *form_fields(const struct served_requests *s, const struct call *call, const json_t *example)
 {

@@ -1,9 +1,6 @@
-#include "page_routes.h"
+#include "gateway.h"
 
 #include "client_page.h"
-#include "http_json.h"
-#include "page_requests.h"
-#include "visitor_policy.h"
 
 static void serve_page_file(struct http_request *r, const char *content_type, const char *text)
 {

@@ -7,8 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "client_traffic.h"
-#include "listener.h"
+#include "http_server.h"
 
 enum { FORWARDED_MAX = 256, FORWARD_BUFFER = 32768, FORWARD_EVENTS = 64 };
 /* In epoll, a connection is known by its slot. These follow the slots. */

@@ -5,6 +5,8 @@
 #ifndef DLAB_PORT_FORWARD_H
 #define DLAB_PORT_FORWARD_H
 
+#include "compose_project.h"
+#include "packet_record.h"
 #include "play.h"
 
 struct port_forward;
@@ -27,5 +29,32 @@ void port_forward_also_wake_on(struct port_forward *, int fd);
 bool port_forward_step(struct port_forward *, struct play *);
 /* The connections on which the node has not spoken since the client did. */
 int port_forward_waiting(const struct port_forward *);
+
+/* --- client_traffic.c: puts the traffic of forwarded connections into the trace. A packet that completes a message
+ * becomes a CALL or a REPLY, whose body is its label: {"type":"SET","wire_text":"x 7"}. Heavy traffic is sampled --- */
+
+/* All zero at first. */
+struct client_traffic {
+	struct packet_recorder recorder;
+	uint64_t recorded;
+	int64_t second_ends_ns;
+	int in_second; /* messages */
+	int64_t notice_due_ns;
+};
+
+/* Call it for every packet, in order. */
+void client_traffic_add(struct client_traffic *, struct play *, const struct packet_summary *);
+/* The node has closed a connection on which the client still waits for its first reply. */
+void client_traffic_add_hangup(struct client_traffic *, struct play *, int node, int client);
+void client_traffic_done(struct client_traffic *);
+
+/* --- published_ports.c: the ports that a Compose project publishes. dlab listens on them itself, so that it can record
+ * what the user's clients say --- */
+
+/* Before the pods are created, because it leaves privileged ports to the engine (compose_port.is_direct). The project
+ * must outlive the result. NULL and an error if a port is in use. */
+struct port_forward *published_ports_open(struct compose_project *, struct err *);
+/* Prints the nodes with their ports, and appends a summary of one line. */
+void published_ports_announce(const struct port_forward *, const struct compose_project *, struct buf *summary);
 
 #endif

@@ -1,9 +1,9 @@
-#include "published_ports.h"
+#include "port_forward.h"
 
 #include <errno.h>
 #include <stdio.h>
 
-#include "listener.h"
+#include "http_server.h"
 
 /* Replicas that share a range each get the next free port of it. */
 static int listen_in_range(const struct compose_port *port)

@@ -1,4 +1,4 @@
-#include "qr_code.h"
+#include "share_link.h"
 
 #include <qrencode.h>
 

@@ -1,4 +1,4 @@
-#include "request_body.h"
+#include "http_server.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "request_routing.h"
+#include "cluster_client.h"
 
 #include "call_target.h"
 #include "field.h"

@@ -6,7 +6,7 @@
 
 /* A key in the run file of a watched run, with a JSON object: "url", "commands" (to try, until two requests have come),
  * "ports" (of socket servers), "waiting" (the number of pending requests) and "notice" (a lasting warning).
- * A shared run adds "shared" and "qr" (qr_code.h). "audience" is [{node, people, total, recent}], where the last two
+ * A shared run adds "shared" and "qr" (qr_code.c). "audience" is [{node, people, total, recent}], where the last two
  * have a count for each visitor_outcome. */
 #define STORE_SERVING "serving"
 /* A key in the run file of a served run whose trace is full: the time from which the trace is incomplete. */

@@ -8,11 +8,7 @@
 
 #include "call_target.h"
 #include "calls.h"
-#include "curl_examples.h"
 #include "libmicrohttpd.h"
-#include "listener.h"
-#include "published_ports.h"
-#include "qr_code.h"
 #include "registry.h"
 #include "rows.h"
 #include "server_node.h"

@@ -1,4 +1,4 @@
-#include "share_token.h"
+#include "share_link.h"
 
 #include <fcntl.h>
 #include <stdio.h>

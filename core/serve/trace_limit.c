@@ -1,11 +1,10 @@
-#include "trace_limit.h"
+#include "served_run.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "full_trace.h"
 #include "monitor.h"
-#include "serve_options.h"
 #include "test_fork.h"
 
 static const char full_trace_notice[] =

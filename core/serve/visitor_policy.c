@@ -1,4 +1,4 @@
-#include "visitor_policy.h"
+#include "audience.h"
 
 #include "call_target.h"
 #include "calls.h"

@@ -1,4 +1,4 @@
-#include "visitors.h"
+#include "audience.h"
 
 #include <stdio.h>
 

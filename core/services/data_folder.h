@@ -5,8 +5,25 @@
 #ifndef DLAB_DATA_FOLDER_H
 #define DLAB_DATA_FOLDER_H
 
-#include "service_state.h"
+#include "services.h"
 
+/* --- the state that the services (services.h) take from outside a run, and keep for the next one --- */
+struct text_input;
+
+/* The key and the value are JSON, and borrowed. lin-tso has one key, whose value is its next timestamp. */
+struct service_write {
+	int service;
+	struct slice key, value;
+};
+
+/* The function is called for each change, before its reply is made. */
+void services_on_write(struct services *, void (*)(void *ctx, const struct service_write *), void *ctx);
+/* Before the first request. No read, however stale, finds an older value. */
+void services_restore(struct services *, const struct service_write *);
+/* The pages come from this text, which is borrowed, instead of from the seed. */
+void services_use_input(struct services *, const struct text_input *);
+
+/* --- data_folder.c --- */
 /* The strings are borrowed. */
 struct data_owner {
 	const char *lab; /* its id, or "" */

@@ -4,7 +4,6 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "arena.h"
 #include "child.h"
 #include "files.h"
 #include "install_advice.h"

@@ -1,4 +1,4 @@
-#include "etcd_gateway.h"
+#include "etcd_cluster.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "etcd_relay.h"
+#include "etcd_cluster.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

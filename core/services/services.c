@@ -6,10 +6,10 @@
  * What a request does to the one value that it meets is the same for all (op_decide). */
 #include "services.h"
 
+#include "data_folder.h"
 #include "field.h"
 #include "pages.h"
 #include "proto.h"
-#include "service_state.h"
 #include "text_input.h"
 
 #include <stdio.h>

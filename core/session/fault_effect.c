@@ -1,9 +1,9 @@
 #include "fault_effect.h"
 
 #include "message_fault.h"
-#include "pending_events.h"
 #include "request_examples.h"
 #include "run_command.h"
+#include "session_state.h"
 #include "traitor.h"
 
 static bool has_timer(const struct run_state *s, const char *word, int node, struct err *why)

@@ -1,12 +1,9 @@
-#include "pending_events.h"
+#include "session_state.h"
 
 #include <stdio.h>
 
 #include "field.h"
-#include "json.h"
-#include "proto.h"
 #include "rows.h"
-#include "traitor.h"
 
 static bool is_on_link(const struct lanes *l, const struct event *e)
 {
@@ -21,7 +18,7 @@ struct search {
 	json_t *ended; /* owned; its keys are the messages that have arrived, or the timers that were seen */
 };
 
-static struct search search_begin(const struct run_state *s)
+static struct search new_search(const struct run_state *s)
 {
 	return (struct search){ s, s->now->seq + 1, json_object() };
 }
@@ -73,7 +70,7 @@ static void number_messages(struct pending_messages *list, const struct run_stat
 
 void pending_messages_find(struct pending_messages *list, const struct run_state *s)
 {
-	struct search search = search_begin(s);
+	struct search search = new_search(s);
 	*list = (struct pending_messages){ 0 };
 	for (const struct event *e; (e = previous_in_flight(&search));) {
 		if (list->n == PENDING_MESSAGES_MAX) {
@@ -89,7 +86,7 @@ void pending_messages_find(struct pending_messages *list, const struct run_state
 
 bool pending_message_matches(const struct run_state *s, const struct fault *f)
 {
-	struct search search = search_begin(s);
+	struct search search = new_search(s);
 	const struct event *e;
 	do
 		e = previous_in_flight(&search);
@@ -118,7 +115,7 @@ void pending_message_print(struct buf *b, const struct run_state *s, const struc
 
 void pending_timers_find(struct pending_timers *list, const struct run_state *s, int node, const char *word)
 {
-	struct search search = search_begin(s);
+	struct search search = new_search(s);
 	*list = (struct pending_timers){ 0 };
 	for (const struct event *e; list->n < PENDING_TIMERS_MAX && (e = previous_event(&search));) {
 		char *name = list->word[list->n];

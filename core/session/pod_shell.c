@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "compose_data.h"
+#include "compose_project.h"
 #include "docker_sweep.h"
 #include "subprocess.h"
 

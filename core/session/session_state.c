@@ -2,10 +2,8 @@
 
 #include "link_settings.h"
 #include "message_fault.h"
-#include "pending_events.h"
 #include "reachability.h"
 #include "rows.h"
-#include "run_command.h"
 #include "work_meter.h"
 
 /* A node need not report every change, so some fields may be out of date. */

@@ -472,7 +472,7 @@ static void see_reply(struct board *b, const struct event *e)
 	char room[2 * BOARD_ERROR];
 	for (int i = b->asks - 1; i >= 0; i--) {
 		struct board_ask *a = &b->ask[i];
-		bool is_forwarded = !e->msg && a->client == e->dst && a->node == e->src; /* it has no id (client_traffic.h) */
+		bool is_forwarded = !e->msg && a->client == e->dst && a->node == e->src; /* it has no id (client_traffic.c) */
 		if (a->answered || !(is_forwarded || (e->request && a->seq == e->request)))
 			continue;
 		a->answered = true;

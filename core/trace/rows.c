@@ -201,7 +201,7 @@ static bool mentions_type(const char *text, struct slice type)
 	return false;
 }
 
-/* What a user's own client and a socket server said is text, not fields (client_traffic.h). */
+/* What a user's own client and a socket server said is text, not fields (client_traffic.c). */
 static bool add_wire_text(struct buf *b, struct slice body, struct slice type)
 {
 	json_t *doc = member(body, SLICE("wire_text")).s ? json_loadb(body.s, body.n, 0, NULL) : NULL;

@@ -1,4 +1,4 @@
-#include "build_messages.h"
+#include "code_findings.h"
 
 #include <regex.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "claim_text.h"
+#include "verdict_text.h"
 
 #include <ctype.h>
 

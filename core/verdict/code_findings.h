@@ -31,4 +31,9 @@ enum code_position { CODE_FIRST, CODE_LAST };
 void code_findings_each(const json_t *explanation, enum code_position,
 	void (*add)(void *ctx, const char *label, const char *text), void *ctx);
 
+/* --- build_messages.c: reads the errors and warnings of gcc, clang, ld, rustc, javac, go build and go vet --- */
+/* The messages about the learner's files below `root`, in order and without repeats: [{file, line, text, is_error}].
+ * `file` is relative to `root`. Go does not mark its messages, so they count as errors. Owned by the caller. */
+json_t *build_messages_read(const char *root, struct slice output);
+
 #endif

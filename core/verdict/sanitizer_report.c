@@ -1,9 +1,8 @@
-#include "sanitizer_report.h"
+#include "stack_trace.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "arena.h"
 #include "compare.h"
 
 #define ASAN_MARK "ERROR: AddressSanitizer: "

@@ -5,7 +5,6 @@
 
 #include "shorten.h"
 #include "text.h"
-#include "wrap.h"
 
 enum {
 	INDENT = 4, LABEL_COLUMNS = 10, PLACE_COLUMNS_MAX = 48, GAP = 2,

@@ -38,4 +38,9 @@ struct verdict_event {
 struct slice place_file(const char *place);
 int verdict_add_event(struct buf *, const struct verdict_layout *, struct verdict_event, int rows_max);
 
+/* --- wrap.c: breaks a line of text to a number of terminal columns --- */
+/* Removes the first row from a text that text_add has sanitized. The row ends at a space, or at a comma inside a long
+ * list, if it has either. A number stays with its unit. */
+struct slice wrap_take_row(struct slice *text, int columns);
+
 #endif

@@ -1,4 +1,3 @@
-#include "verdict_places.h"
 
 #include <ctype.h>
 #include <stdlib.h>

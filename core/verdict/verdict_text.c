@@ -7,7 +7,6 @@
 
 #include "advice.h"
 #include "body_text.h"
-#include "claim_text.h"
 #include "code_findings.h"
 #include "compare.h"
 #include "explanation.h"

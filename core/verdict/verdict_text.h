@@ -31,4 +31,19 @@ void verdict_print_short(struct buf *, const struct verdict_layout *, const json
 json_t *verdict_short_blocks(const struct verdict_layout *, const json_t *verdict, int rows);
 void verdict_print_full(struct buf *, const struct verdict_layout *, const json_t *verdict);
 
+/* --- claim_text.c: `expected` and `seen` for a short verdict. Quoted messages get the notation of its events, and
+ * hashes, signatures and padding are shortened, unless the failure may be about the part that would go --- */
+
+void claim_shorten(struct buf *short_expected, struct buf *short_seen, const char *rule, const char *expected,
+	const char *seen);
+
+/* --- verdict_places.c: the source lines that a verdict names, so that an editor can open them.
+ *
+ * They are taken from the verdict as it is printed, so whatever writes FILE:LINE is covered. A verdict omits a file's
+ * folder. So the file is looked for beside those of its code findings and stacks, then in `folder`, then in `root`. */
+
+/* [{file, line}], most important first, without repeats or files of the SDK. Those in the text `selected` come before
+ * all others. `folder` and the files are absolute, or relative to `root`. Owned by the caller. */
+json_t *verdict_places(const json_t *verdict, const char *selected, const char *root, const char *folder);
+
 #endif

@@ -1,4 +1,4 @@
-#include "wrap.h"
+#include "verdict_layout.h"
 
 #include <ctype.h>
 

@@ -1,4 +1,4 @@
-#include "file_times.h"
+#include "vtime.h"
 
 #include <search.h>
 #include <stdlib.h>

@@ -55,7 +55,7 @@ static bool run_to_fork(struct thread *t)
 }
 
 /* The process is in a ptrace stop. Its own fork becomes a harmless call, at whose exit it waits, as after each copy.
- * Skipping the call with the number -1 would count as a trace in the sandbox (box_trace.h). */
+ * Skipping the call with the number -1 would count as a trace in the sandbox (box_trace.c). */
 static struct snapshot *freeze(pid_t pid, int resume)
 {
 	struct thread t = { .tid = pid };

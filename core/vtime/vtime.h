@@ -18,12 +18,29 @@
 
 #include <sys/types.h>
 
-#include "base.h"
-#include "file_times.h"
 #include "local_clock.h"
 #include "turns.h"
 #include "user_ids.h"
 
+/* --- file_times.c: when programs in virtual time have changed a file. The kernel stamps files by the real clock, and
+ * others need that; a program that asks is told what stands here. It outlives them: a node finds its files again --- */
+
+struct file_time {
+	uint64_t device, inode;
+	int64_t changed_ns; /* since 1970 */
+	bool is_given;      /* a program has named its times since (utimensat): the kernel knows those */
+};
+
+/* All 0 is an empty one. */
+struct file_times {
+	void *tree; /* owned; search.h */
+};
+
+/* Borrowed until file_times_done. NULL: nobody has changed it; never with `make`. */
+struct file_time *file_time_of(struct file_times *, uint64_t device, uint64_t inode, bool make);
+void file_times_done(struct file_times *);
+
+/* --- vtime.c --- */
 #define VTIME_NEVER INT64_MAX
 /* For its environment: a detector of leaks (-fsanitize=address) would hold the program itself, and waits for that
  * for ever. */

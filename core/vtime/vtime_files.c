@@ -1,4 +1,4 @@
-/* vtime_files.c - the times of files (file_times.h): calls that change one are noted, and stat is told of it. A file
+/* vtime_files.c - the times of files (file_times.c): calls that change one are noted, and stat is told of it. A file
  * has one time here, for read, written, changed and made. What is written through mmap is not noticed. */
 #include "vtime_in.h"
 

@@ -7,7 +7,6 @@
 #include "live_setup.h"
 #include "parts/boundary_crashes.h"
 #include "phase.h"
-#include "proto.h"
 #include "scene.h"
 #include "stored_data.h"
 #include "swarm.h"

@@ -3,7 +3,6 @@
 #define DLAB_DFS_H
 
 #include "claims.h"
-#include "lab.h"
 
 /* --- dfs_client.c: the clients of the lab dfs, and the checks on each reply that they get.
  *

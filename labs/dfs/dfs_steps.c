@@ -2,7 +2,6 @@
 
 #include "inject.h"
 #include "kit.h"
-#include "proto.h"
 #include "scene.h"
 #include "suspects.h"
 #include "swarm.h"

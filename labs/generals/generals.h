@@ -3,7 +3,6 @@
 #define DLAB_GENERALS_H
 
 #include "kit.h"
-#include "lab.h"
 #include "live_check.h"
 
 /* --- generals_campaign.c: runs instances of Byzantine agreement, and checks them against the messages of the run.

@@ -2,7 +2,6 @@
 #ifndef DLAB_HEARTBEAT_H
 #define DLAB_HEARTBEAT_H
 
-#include "base.h"
 #include "lab.h"
 
 /* --- heartbeat_rules.c: checks the heartbeats and the replies of a finished run of the lab `heartbeat`.

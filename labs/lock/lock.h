@@ -4,7 +4,6 @@
 
 #include "claims.h"
 #include "kit.h"
-#include "lab.h"
 #include "phase.h"
 #include "query.h"
 

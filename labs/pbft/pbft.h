@@ -2,8 +2,6 @@
 #ifndef DLAB_PBFT_H
 #define DLAB_PBFT_H
 
-#include "kit.h"
-#include "lab.h"
 #include "ledger.h"
 #include "parts/generated.h"
 

@@ -2,7 +2,6 @@
 
 #include <ctype.h>
 
-#include "inject.h"
 #include "parts/bft.h"
 #include "scene.h"
 #include "situation.h"

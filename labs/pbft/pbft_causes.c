@@ -1,6 +1,5 @@
 #include "pbft.h"
 
-#include "hint_conditions.h"
 #include "parts/bft.h"
 
 static const struct wording other_sum = { "Correct replies: the sum reflects all earlier requests",

@@ -2,7 +2,6 @@
 
 #include "parts/bft.h"
 #include "phase.h"
-#include "wording.h"
 
 enum {
 	CHECKPOINT_INTERVAL = 10,

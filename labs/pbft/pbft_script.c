@@ -1,7 +1,6 @@
 #include "pbft.h"
 
 #include "parts/bft.h"
-#include "inject.h"
 #include "scene.h"
 #include "situation.h"
 

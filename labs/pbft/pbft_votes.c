@@ -4,7 +4,6 @@
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
-#include "wording.h"
 
 #define GUIDE "the lab's guide, Contract"
 #define SAID "{a} sent {x} for view {0}, sequence number {1}, at {@a}"

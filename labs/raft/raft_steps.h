@@ -25,7 +25,6 @@
 #ifndef DLAB_RAFT_STEPS_H
 #define DLAB_RAFT_STEPS_H
 
-#include "lab.h"
 #include "mark.h"
 #include "parts/raft.h"
 #include "phase.h"

@@ -2,7 +2,6 @@
 #ifndef DLAB_REPLICATION_H
 #define DLAB_REPLICATION_H
 
-#include "lab.h"
 #include "live_check.h"
 
 /* The lesson's rules. */

@@ -3,7 +3,6 @@
 #define DLAB_SCHEDULER_H
 
 #include "claims.h"
-#include "lab.h"
 
 /* --- scheduler_rules.c: a cluster as its machines know it, and the rules for a scheduler's decisions.
  *

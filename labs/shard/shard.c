@@ -11,7 +11,6 @@
 #include "parts/pictures.h"
 #include "shard.h"
 
-#include "kit.h"
 #include "live_setup.h"
 #include "query.h"
 

@@ -2,7 +2,6 @@
 #ifndef DLAB_SHARD_H
 #define DLAB_SHARD_H
 
-#include "lab.h"
 #include "phase.h"
 #include "shares.h"
 

@@ -4,7 +4,6 @@
 #include "op_claims.h"
 #include "shard.h"
 
-#include "kit.h"
 #include "parts/boundary_crashes.h"
 #include "parts/torn_save.h"
 #include "scene.h"

@@ -1,7 +1,6 @@
 /* shard_clients.c - the keys and values that clients use, and the state of a run. */
 #include "shard.h"
 
-#include "kit.h"
 #include "query.h"
 #include "scene.h"
 #include "swarm.h"

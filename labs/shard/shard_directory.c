@@ -3,7 +3,6 @@
 #include "field.h"
 #include "shard.h"
 
-#include "kit.h"
 #include "query.h"
 #include "scene.h"
 

@@ -5,7 +5,6 @@
 #include "shard.h"
 
 #include "carried.h"
-#include "kit.h"
 #include "query.h"
 #include "scene.h"
 #include "suspects.h"

@@ -3,7 +3,6 @@
 #include "shard.h"
 
 #include "carried.h"
-#include "kit.h"
 #include "parts/state_reads.h"
 #include "query.h"
 #include "scene.h"

@@ -4,7 +4,6 @@
 #include "shard.h"
 
 #include "costs.h"
-#include "kit.h"
 #include "query.h"
 #include "scene.h"
 #include "swarm.h"

@@ -2,7 +2,6 @@
 #include "op_claims.h"
 #include "shard.h"
 
-#include "kit.h"
 #include "parts/edge_values.h"
 #include "scene.h"
 #include "weather.h"

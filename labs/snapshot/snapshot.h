@@ -3,7 +3,6 @@
 #define DLAB_LAB_SNAPSHOT_H
 
 #include "claims.h"
-#include "lab.h"
 #include "live_check.h"
 
 /* --- snapshot_cut.c: checks a Chandy-Lamport snapshot against the messages that the lesson prescribes.

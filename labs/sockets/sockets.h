@@ -3,7 +3,6 @@
 #define DLAB_SOCKETS_H
 
 #include "demand.h"
-#include "lab.h"
 
 /* The numbers of the rules in the lesson `sockets`. */
 enum {

@@ -4,7 +4,6 @@
 
 #include "claims.h"
 #include "kit.h"
-#include "lab.h"
 
 /* --- topologies_graph.c: the overlays of the lab topologies, as graphs over the node indices --- */
 enum overlay { OVERLAY_MESH, OVERLAY_RING, OVERLAY_TREE, OVERLAY_GOSSIP, OVERLAY_COUNT };

@@ -2,7 +2,6 @@
 #ifndef DLAB_TWO_PHASE_COMMIT_H
 #define DLAB_TWO_PHASE_COMMIT_H
 
-#include "lab.h"
 #include "phase.h"
 
 /* The numbers of the lesson's rules. */

@@ -2,7 +2,6 @@
 #ifndef DLAB_ZAB_H
 #define DLAB_ZAB_H
 
-#include "lab.h"
 #include "scene.h"
 
 /* --- zab_rules.c: the safety rules of Zab, checked on the messages and the report that the lesson prescribes.

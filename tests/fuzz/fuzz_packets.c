@@ -1,6 +1,6 @@
 /* Any bytes as the packets of a connection: each gets a valid record of bounded size.
  * A packet is a byte of flags, its length in two bytes, and its payload. */
-#include "conversation.h"
+#include "framing.h"
 #include "need.h"
 #include "packet_message.h"
 #include "packet_record.h"

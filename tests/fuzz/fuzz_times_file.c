@@ -1,6 +1,5 @@
 /* Any bytes as the file of `dlab grade --times`, and as a time: an error, or rows that each have a time or days. */
 #include "need.h"
-#include "times_file.h"
 #include "timestamp.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);

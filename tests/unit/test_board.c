@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <cmocka.h>
 
-#include "board_plan.h"
+#include "view_board.h"
 
 struct told {
 	struct lanes lanes;

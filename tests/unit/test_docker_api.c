@@ -15,7 +15,6 @@
 #include "skip.h"
 
 #include "docker_api.h"
-#include "docker_where.h"
 #include "files.h"
 
 extern char **environ;

@@ -10,9 +10,8 @@
 
 #include <cmocka.h>
 
-#include "docker_said.h"
-#include "docker_talk.h"
-#include "docker_wires.h"
+#include "docker_api.h"
+#include "fabric_docker.h"
 
 /* --- the stream --- */
 

@@ -13,7 +13,6 @@
 
 #include "base64.h"
 #include "etcd_cluster.h"
-#include "etcd_gateway.h"
 #include "etcd_model.h"
 #include "scratch.h"
 

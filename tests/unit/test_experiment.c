@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 
-#include "experiment_check.h"
+#include "experiment.h"
 
 static bool holds(const char *expected, const char *text, bool is_failure)
 {

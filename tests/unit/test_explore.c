@@ -7,11 +7,10 @@
 #include <stdlib.h>
 
 #include "explorer.h"
-#include "fault_points.h"
 #include "locked_folder.h"
 #include "play.h"
+#include "schedule_run.h"
 #include "scratch.h"
-#include "short_workload.h"
 #include "storm.h"
 #include "workspace.h"
 

@@ -8,9 +8,9 @@
 #include "fabric.h"
 #include "fault_clause.h"
 #include "files.h"
+#include "lab_file.h"
 #include "run_command.h"
 #include "scenario.h"
-#include "schedule_syntax.h"
 #include "typed_command.h"
 
 #include <cmocka.h>

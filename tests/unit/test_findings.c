@@ -6,14 +6,14 @@
 #include <stdlib.h>
 
 #include "code_findings.h"
-#include "claim_text.h"
 #include "claims.h"
 #include "kit.h"
-#include "later_terms.h"
+#include "lesson_view.h"
 #include "phase.h"
 #include "registry.h"
 #include "slips.h"
 #include "teller.h"
+#include "verdict_text.h"
 
 #include <cmocka.h>
 

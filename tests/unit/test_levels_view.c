@@ -10,7 +10,7 @@
 
 #include "action.h"
 #include "golden.h"
-#include "levels_layout.h"
+#include "picture_layout.h"
 
 static const char run_file[] = "levels-view.db";
 

@@ -1,10 +1,10 @@
-/* Mutated messages (core/judge/search/mutation.h): what each kind changes, and whose signatures stay valid. */
+/* Mutated messages (core/judge/search/mutation.c): what each kind changes, and whose signatures stay valid. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#include "mutation.h"
+#include "message_mutator.h"
 
 #include <cmocka.h>
 

@@ -10,9 +10,9 @@
 #include "action.h"
 #include "event_types.h"
 #include "palette.h"
-#include "animation.h"
 #include "diagram.h"
 #include "network.h"
+#include "picture.h"
 
 static const char run_file[] = "network-view.db";
 

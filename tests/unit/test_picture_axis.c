@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "axis_layout.h"
+#include "picture_layout.h"
 
 static struct {
 	struct drawing drawing;

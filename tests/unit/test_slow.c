@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
+#include "fabric_sim.h"
 #include "input_queue.h"
-#include "message_cost.h"
 #include "work_meter.h"
 
 /* --- sizes --- */

@@ -11,8 +11,7 @@
 
 #include "files.h"
 #include "scratch.h"
-#include "source_slips.h"
-#include "source_traps.h"
+#include "source_lines.h"
 
 /* In the order of source_traps. The mistake is in the last line of `wrong`. */
 static const struct example {

@@ -1,13 +1,13 @@
-/* Mistakes in a lab's test rows (test_row.h). */
+/* Mistakes in a lab's test rows (test_row.c). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "kit.h"
+#include "needs.h"
 #include "phase.h"
 #include "registry.h"
-#include "test_row.h"
 
 #include <cmocka.h>
 

@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "board_plan.h"
 #include "cluster_pictures.h"
 #include "dash.h"
+#include "view_board.h"
 
 enum { COLUMNS = 100, LINES = 28, SAMPLES = 300, NODES_MOST = 7 };
 #define RUN_FILE "true-picture.db"

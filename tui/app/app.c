@@ -12,7 +12,6 @@
 
 #include "action.h"
 #include "cmd.h"
-#include "debugger.h"
 #include "demo_cluster.h"
 #include "lesson.h"
 #include "live_control.h"
@@ -23,10 +22,7 @@
 #include "rows.h"
 #include "runfile.h"
 #include "scenario_files.h"
-#include "subcommand.h"
 #include "subprocess.h"
-#include "term.h"
-#include "test_watch.h"
 
 enum { FRAME_MS = 34, WAITING_MS = 100 };
 

@@ -4,6 +4,8 @@
 
 #include "dash.h"
 #include "demo.h"
+#include "term.h"
+#include "test_process.h"
 
 /* True when stdin and stdout are a terminal that more than lines can be drawn on. */
 bool app_can_draw(void);
@@ -42,5 +44,35 @@ int still_parse_size(const struct command *, const char *value, int *w, int *h);
 /* The same events as lines, one each, for pipes and screen readers;
  * a run that is being written is followed to its end. */
 int plain_run(const char *path, struct err *);
+
+/* --- debugger.c: leaves the dashboard for a `dlab debug` session, and comes back --- */
+/* Debugs the selected event of the open run. 0, or -1 and an error, with the screen untouched. */
+int debugger_run(struct terminal *, struct dash *, struct err *);
+
+/* --- subcommand.c: lends the terminal to another dlab command, and returns to the dashboard on Enter --- */
+/* `words` begins with "dlab" and ends with NULL. Returns 0 if the command succeeded, 1 if it did not, or -1 and an
+ * error if it could not be started. */
+int subcommand_run(struct terminal *, const char *const *words, struct err *);
+
+/* --- test_watch.c: `dlab test --watch`: shows the runs of a test process as they come, and finally its first failure.
+ *
+ * A run is replaced only while the user follows it. One that they have paused or moved in stays on the screen. */
+
+/* All zero: no test is watched. */
+struct test_watch {
+	struct test_process process;
+	char *latest, *failure; /* owned; files of its finished runs, or NULL */
+	char *shown;            /* owned; the file that it has opened last, or NULL */
+	ino_t shown_inode;      /* a repeated run has a new file of the same name */
+	bool failure_waits;     /* the test ended while the user was looking at a run */
+	int64_t sought_ns;      /* when it last looked for a run to show */
+};
+
+/* `words` are the arguments of `dlab test`. */
+int test_watch_start(struct test_watch *, struct dash *, char *const *words, struct err *);
+/* True when the screen may have changed. */
+bool test_watch_tick(struct test_watch *, struct dash *);
+/* Stops the test, prints its report, and returns its exit status. */
+int test_watch_end(struct test_watch *);
 
 #endif

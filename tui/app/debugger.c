@@ -1,9 +1,8 @@
-#include "debugger.h"
+#include "app.h"
 
 #include <stdio.h>
 
 #include "node_steps.h"
-#include "subcommand.h"
 
 static int check_run(const char *path, struct err *e)
 {

@@ -4,15 +4,15 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "branch.h"
 #include "catalogue.h"
 #include "demo_clock.h"
 #include "demo_frames.h"
 #include "demo_place.h"
 #include "demo_session.h"
-#include "fault_restore.h"
 #include "file_list.h"
+#include "http_server.h"
 #include "injection.h"
-#include "listener.h"
 #include "own_cluster.h"
 #include "own_code.h"
 #include "server_lab.h"

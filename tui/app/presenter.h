@@ -7,10 +7,8 @@
 #define DLAB_PRESENTER_H
 
 #include "branch.h"
-#include "branch_labels.h"
-#include "demo_review.h"
+#include "demo_playback.h"
 #include "live.h"
-#include "replayer.h"
 #include "slow_motion.h"
 
 /* What the screen showed when a branch began. */

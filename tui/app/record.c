@@ -4,13 +4,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "animation.h"
 #include "app.h"
 #include "demo_frames.h"
 #include "demo_page.h"
 #include "picture.h"
 #include "rows.h"
-#include "store_amend.h"
+#include "store_meta.h"
 
 enum { FRAME_MS = 100, FRAMES_MAX = 6000 };
 enum { BORDER_ROWS = 4 }; /* of a screen, which a page replaces with text */

@@ -1,6 +1,6 @@
 #include "repeat.h"
 
-#include "build_messages.h"
+#include "code_findings.h"
 #include "demo_clock.h"
 #include "injection.h"
 #include "own_cluster.h"

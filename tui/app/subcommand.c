@@ -1,4 +1,4 @@
-#include "subcommand.h"
+#include "app.h"
 
 #include <signal.h>
 #include <stdio.h>

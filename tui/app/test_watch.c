@@ -1,4 +1,4 @@
-#include "test_watch.h"
+#include "app.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,9 +4,33 @@
 #define DLAB_BRANCH_H
 
 #include "demo_script.h"
-#include "moment.h"
-#include "waiting_fault.h"
+#include "scenario.h"
+#include "source.h"
 
+/* --- waiting_fault.c: follows a lose, hold or late from the user, which does nothing until a matching message is
+ * sent --- */
+
+enum fault_outcome { OUTCOME_NOT_FOLLOWED, OUTCOME_WAITING, OUTCOME_HIT, OUTCOME_MISSED };
+
+struct waiting_fault {
+	struct fault fault[2]; /* one for each direction */
+	int faults;
+	enum fault_outcome outcome;
+	uint64_t searched;   /* the last event that was looked at */
+	int64_t injected_ns; /* -1: the run has not recorded the fault yet */
+	int64_t decided_ns;  /* of a hit or a miss */
+};
+
+/* `line` is any command, and comes after event `seq`. */
+void waiting_fault_init(struct waiting_fault *, const struct lanes *, const char *line, uint64_t seq);
+/* Looks at the events up to `seq`, at time `now_ns`. True if that decides the outcome. */
+bool waiting_fault_follow(struct waiting_fault *, struct source *, uint64_t seq, int64_t now_ns);
+/* For a fork after event `seq`, which may have another outcome. */
+void waiting_fault_rewind(struct waiting_fault *, uint64_t seq);
+/* " (waiting)", " (hit nothing)" or "", as of that time; static. */
+const char *waiting_fault_mark(const struct waiting_fault *, int64_t t_ns);
+
+/* --- branch.c --- */
 struct branch_action {
 	struct script_place place; /* just before the command */
 	char *line;                /* owned */
@@ -34,5 +58,26 @@ void branch_script(struct demo_script *out, const struct branch *, const struct 
 /* Appends the actions that are still in force at `now`, and that a moment does not record: a fault that waits for its
  * message or holds it, a crash that waits for a write, and a lie. */
 void branch_print_armed(struct buf *, const struct branch *, const struct lanes *, const struct moment *now);
+
+/* --- branch_labels.c: a step's `messages:` list was written for the script. In a branch, it also needs the presenter's
+ * requests, their replies, and the types of messages that the script had not caused --- */
+
+struct branch_labels {
+	char messages[SCENARIO_TEXT_MAX + 1]; /* "": the step shows all messages */
+	uint64_t origin, seen;                /* the last event before the branch; the last one read */
+	uint16_t old_types;                   /* types are numbered in order of first use */
+};
+
+/* `messages` may be NULL. */
+void branch_labels_init(struct branch_labels *, const char *messages, uint64_t origin);
+/* Reads the new events. */
+void branch_labels_update(struct branch_labels *, struct source *);
+
+/* --- fault_restore.c: a run in real time cannot be rewound, but its nodes and links can be put back as they
+ * were --- */
+
+/* Appends the lines for `dlab run` that take back the crashes, restarts, pauses and network faults of a branch, which
+ * is not empty. Requests and clock faults stay. */
+void fault_restore(struct buf *lines, struct source *, const struct branch *);
 
 #endif

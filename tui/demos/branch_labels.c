@@ -1,4 +1,4 @@
-#include "branch_labels.h"
+#include "branch.h"
 
 #include <ctype.h>
 #include <stdio.h>

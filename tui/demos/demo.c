@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "demo_claims.h"
 #include "demo_frames.h"
 #include "run_command.h"
 

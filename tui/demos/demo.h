@@ -11,9 +11,22 @@
 #define DLAB_DEMO_H
 
 #include "demo_facts.h"
-#include "demo_marks.h"
 #include "demo_script.h"
 
+/* --- demo_marks.c: the claims that a demo makes about its replies: a scenario's `subject:`, `claim:` and
+ * `wrong:` --- */
+
+/* All zero: the demo has reached none. */
+struct demo_marks {
+	size_t next; /* of the scenario's marks */
+	struct script_finding finding; /* its strings are in the script's arena */
+};
+
+/* Takes in the marks of the step that stand before this action. Those of a step that was skipped end the table. */
+void marks_reach(struct demo_marks *, const struct scenario *, size_t step, size_t action, struct demo_facts *,
+	const struct variables *, struct arena *);
+
+/* --- demo.c --- */
 enum { DEMO_TEXT_MAX = 2 * SCENARIO_TEXT_MAX };
 
 enum demo_phase { DEMO_SAYING, DEMO_PLAYING, DEMO_OVER };
@@ -72,5 +85,17 @@ int demo_explain_failure(const struct demo_run *, struct err *);
 bool demo_plays(const struct demo_run *);
 /* When the `go` that the demo waits for ends; -1 if it waits for none. */
 int64_t demo_go_ends_ns(const struct demo_run *);
+
+/* --- demo_claims.c: the conditions behind a caption, which must hold when it appears --- */
+enum claims {
+	CLAIMS_OWN, /* the `expect` lines at the start of the step */
+	CLAIMS_ALL  /* also the last group of waits of the previous step, and the `expect` lines at its end */
+};
+
+/* The first condition of the current step that does not hold now; NULL: all do. */
+const struct scenario_action *claims_broken(const struct demo_run *, enum claims);
+/* For a caption that has just appeared: -1 and an error that names the line, if one of its conditions does not hold,
+ * or if it has none. The first caption needs none. */
+int claims_check(const struct demo_run *, struct err *);
 
 #endif

@@ -1,4 +1,4 @@
-#include "demo_claims.h"
+#include "demo.h"
 
 static bool is_condition(const struct scenario_action *a)
 {

@@ -5,10 +5,10 @@
 
 #include "catalogue.h"
 #include "compare.h"
-#include "demo_nodes.h"
 #include "files.h"
 #include "lab_folder.h"
 #include "lab_search.h"
+#include "lesson_files.h"
 #include "reference.h"
 #include "run_command.h"
 #include "scenario_test.h"

@@ -1,11 +1,11 @@
-#include "demo_film.h"
+#include "demo_page.h"
 
 #include <math.h>
 #include <stdlib.h>
 
-#include "animation.h"
 #include "demo_frames.h"
 #include "draw.h"
+#include "picture.h"
 
 enum { FRAME_MS = 100, PLAY_MS_MAX = 10000, STEP_FRAMES_MAX = 40, FILM_FRAMES = 400 };
 

@@ -1,4 +1,4 @@
-#include "demo_marks.h"
+#include "demo.h"
 
 #include "run_command.h"
 

@@ -1,4 +1,4 @@
-#include "demo_messages.h"
+#include "demo_facts.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "demo_film.h"
 #include "demo_frames.h"
 #include "export_player.h"
 #include "slides.h"

@@ -1,4 +1,4 @@
-#include "demo_review.h"
+#include "demo_playback.h"
 
 #include "demo_frames.h"
 #include "demo_place.h"

@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "cmd.h"
-#include "demo_claims.h"
+#include "demo.h"
 #include "demo_clock.h"
 #include "demo_place.h"
-#include "store_amend.h"
+#include "store_meta.h"
 
 enum { REAL_TIME_LOOK_MS = 10 };
 

@@ -1,4 +1,4 @@
-#include "fault_restore.h"
+#include "branch.h"
 
 #include "run_command.h"
 

@@ -1,4 +1,4 @@
-#include "waiting_fault.h"
+#include "branch.h"
 
 #include "message_fault.h"
 #include "run_command.h"

@@ -1,4 +1,4 @@
-#include "failure_keys.h"
+#include "key_actions.h"
 
 #include "failure_screen.h"
 

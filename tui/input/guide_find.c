@@ -1,8 +1,6 @@
-#include "guide_find.h"
+#include "guide_keys.h"
 
 #include <stdlib.h>
-
-#include "guide_folds.h"
 
 enum { CONTEXT_LINES = 2 };
 

@@ -1,4 +1,4 @@
-#include "guide_folds.h"
+#include "guide_keys.h"
 
 #include "compare.h"
 #include "lesson.h"

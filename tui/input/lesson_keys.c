@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "guide.h"
-#include "guide_folds.h"
+#include "guide_keys.h"
 #include "hint_topic.h"
 #include "key.h"
 #include "lesson.h"

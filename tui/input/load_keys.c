@@ -1,4 +1,4 @@
-#include "load_keys.h"
+#include "key_actions.h"
 
 #include "call_origin.h"
 #include "compare.h"

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "key.h"
-#include "prompt_completion.h"
 #include "shorten.h"
 #include "text.h"
 

@@ -19,4 +19,10 @@ void prompt_remember(struct dash *, const char *line);
 /* The newest line of that history, or "". Borrowed until another is added. */
 const char *prompt_latest(const struct dash *);
 
+/* --- prompt_completion.c: the words that can follow on the command line --- */
+/* The keys of the result, which the caller owns, can replace the line's last word. That word begins at `*start`. */
+json_t *completions(struct dash *, const char *line, size_t *start);
+/* Appends help for a line that is being typed: its command's examples, or its completions. */
+void completion_hint(struct buf *, struct dash *, const char *line);
+
 #endif

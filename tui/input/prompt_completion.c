@@ -1,4 +1,4 @@
-#include "prompt_completion.h"
+#include "prompt.h"
 
 #include "action.h"
 #include "calls.h"

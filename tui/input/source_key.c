@@ -1,4 +1,4 @@
-#include "source_key.h"
+#include "key_actions.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -8,7 +8,7 @@
 #include "list.h"
 #include "own_code.h"
 #include "study_programs.h"
-#include "verdict_places.h"
+#include "verdict_text.h"
 
 /* A request or a timer has no stack, so it stands for its handler's first action. */
 static bool find_place(struct dash *d, uint64_t seq, struct stack_frame *place)

@@ -1,4 +1,4 @@
-#include "boards.h"
+#include "snapshot_index.h"
 
 #include <stdlib.h>
 

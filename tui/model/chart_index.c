@@ -1,4 +1,4 @@
-#include "chart_index.h"
+#include "snapshot_index.h"
 
 #include "observer.h"
 #include "run_picture.h"

@@ -1,4 +1,4 @@
-#include "command_log.h"
+#include "list.h"
 
 #include "run_command.h"
 

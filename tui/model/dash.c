@@ -5,7 +5,7 @@
 
 #include "catalogue.h"
 #include "demo_script.h"
-#include "failure_story.h"
+#include "failure_screen.h"
 #include "files.h"
 #include "lesson.h"
 #include "lesson_view.h"

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "message_fields.h"
 #include "moment.h"
 #include "run_command.h"
 #include "shorten.h"
+#include "traffic.h"
 
 enum { TEXT_ROOM = 256, CELL_LOOK_BACK = 256 };
 

@@ -2,11 +2,9 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
 #include "files.h"
 #include "run_command.h"
 #include "scenario_syntax.h"
-#include "workspace.h"
 
 enum { FILE_MAX = 1 << 16 };
 

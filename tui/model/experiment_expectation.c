@@ -2,7 +2,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "experiment_check.h"
+#include "experiment.h"
 #include "run_command.h"
 
 bool mentions_word(struct slice text, struct slice word)

@@ -1,5 +1,5 @@
 /* experiment_measure.c - reads the facts that an experiment checks from the run's events. */
-#include "experiment_check.h"
+#include "experiment.h"
 
 #include <stdlib.h>
 

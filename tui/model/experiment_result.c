@@ -1,10 +1,8 @@
-#include "experiment_result.h"
+#include "experiment.h"
 
 #include <stdlib.h>
 
-#include "field.h"
 #include "lesson.h"
-#include "proto.h"
 #include "run_command.h"
 #include "shorten.h"
 

@@ -1,6 +1,5 @@
 #include "failure_screen.h"
 
-#include "catalogue.h"
 #include "lesson_rules.h"
 #include "lesson_view.h"
 #include "observer.h"

@@ -1,6 +1,6 @@
 /* failure_screen.h - the screen on which a failed run opens: its short verdict, and a picture of its subject.
  *
- * It is the first page of the Score view. Its rows are those items of the story (failure_story.h) that it shows. */
+ * It is the first page of the Score view. Its rows are those items of the story (failure_story.c) that it shows. */
 #ifndef DLAB_FAILURE_SCREEN_H
 #define DLAB_FAILURE_SCREEN_H
 
@@ -33,5 +33,17 @@ int failure_print_rule(const struct dash *, struct buf *, struct err *);
 /* The lab's picture at the failure, and the index of its table that has all of the claims in the subject's column.
  * NULL if there is no such table. Borrowed until the next chart_index_at. */
 const struct observer *failure_picture(struct dash *, const struct claim_table *, int *table);
+
+/* --- failure_story.c: what the Score view lists for a failed run: its story, then the other fields of its
+ * verdict --- */
+
+/* [{label, text}]; an event also has `seq` and `evidence`. Owned by the caller; NULL if the run has no story. */
+json_t *failure_story_items(struct source *);
+/* The number of items that can be selected. A run without a story has its evidence. */
+int failure_story_count(struct source *);
+/* The event of an item; 0 if it is none. */
+uint64_t failure_story_event(struct source *, int item);
+/* The item of the wrong claim, or else of the last evidence, or else the first. */
+int failure_story_start(struct source *);
 
 #endif

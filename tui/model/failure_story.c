@@ -1,8 +1,7 @@
-#include "failure_story.h"
+#include "failure_screen.h"
 
 #include "advice.h"
 #include "code_findings.h"
-#include "explanation.h"
 
 /* One item for each line, so that a long field can be scrolled through. */
 static void add_field(void *items, const char *label, const char *text)

@@ -1,4 +1,4 @@
-#include "fault_rows.h"
+#include "survey.h"
 
 #include <stdlib.h>
 

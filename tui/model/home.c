@@ -4,7 +4,6 @@
 
 #include "course_view.h"
 #include "shorten.h"
-#include "standing.h"
 
 /* NULL where nothing was done yet. With a home, also reads its next step and its latest failure. */
 static struct progress *progress_here(struct home *h)

@@ -2,12 +2,27 @@
 #ifndef DLAB_HOME_H
 #define DLAB_HOME_H
 
-#include "latest_failure.h"
+#include <limits.h>
+
 #include "next_commands.h"
 #include "standing.h"
 #include "style.h"
 #include "test_events.h"
 
+/* --- latest_failure.c: the workspace's most recent test failure that no later run has cleared --- */
+struct latest_failure {
+	const struct lab *lab; /* NULL: there is none */
+	const struct test *test;
+	bool undecided;        /* the checker reached no verdict */
+	char rule[200], seed[24];
+	char run[PATH_MAX];    /* its run file; "": it was deleted, and the texts below are empty too */
+	char expected[400], seen[800], hint[400];
+};
+
+/* The progress may be NULL. Opens only the run files of the test that failed. */
+void latest_failure_find(struct latest_failure *, const struct workspace *, struct progress *);
+
+/* --- home.c --- */
 enum { HOME_LABS = 96, HOME_TESTS = 64 };
 
 struct home_test {

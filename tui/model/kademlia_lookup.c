@@ -1,6 +1,4 @@
-#include "kademlia_lookup.h"
-
-#include "message_fields.h"
+#include "traffic.h"
 
 enum { ABANDONED_MS = 2000 };
 

@@ -1,9 +1,8 @@
-#include "latest_failure.h"
+#include "home.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
 #include "advice.h"
 #include "explanation.h"
 #include "runfile.h"

@@ -7,8 +7,8 @@
 #include "guide.h"
 #include "lesson_language.h"
 #include "lesson_view.h"
+#include "manual.h"
 #include "markdown.h"
-#include "sdk_reference.h"
 #include "study_text.h"
 #include "verdict_text.h"
 

@@ -3,8 +3,6 @@
 
 #include <stdlib.h>
 
-#include "flow_folds.h"
-
 enum { PEEK = 32 };
 
 /* Where a move starts: at the selected row, or else just beside the playhead. */

@@ -7,6 +7,7 @@
 #define DLAB_LIST_H
 
 #include "dash.h"
+#include "folds.h"
 
 /* --- a view's rows --- */
 
@@ -55,5 +56,34 @@ void list_find(struct dash *, int by);
 uint64_t list_need_row(struct dash *);
 /* Stops the playhead at the selected row's event. False and a message if there is none. */
 bool list_need_event(struct dash *);
+
+/* --- when the Flow view folds repeated rows (folds.h) --- */
+/* As folds_count. It reads no event, so a long stretch of heartbeats is skipped quickly. */
+static inline uint32_t flow_fold_count(const struct dash *d, uint64_t seq)
+{
+	bool shows_each = d->all || filter_has(&d->filter, FILTER_TYPE) || filter_asks(&d->filter, EVENT_SEND);
+	return shows_each ? 1 : folds_count(d->survey.folds, seq);
+}
+
+static inline uint64_t flow_next_unfolded(const struct dash *d, uint64_t seq, int by)
+{
+	do
+		seq += (uint64_t)(int64_t)by;
+	while (flow_fold_count(d, seq) == 0);
+	return seq;
+}
+
+/* --- refreshes.c: Flow and Operations leave out the reads that a served run's pages repeat, unless `:all` is on --- */
+/* A refresh that helps to prove a broken rule is shown. */
+bool refresh_is_hidden(const struct dash *, uint64_t seq);
+
+/* --- command_log.c: makes the tc, nft and iptables commands of a run readable.
+ *
+ * The trace has each on one line: the program, two spaces, and the script that it read, with ";" for each newline. */
+
+/* Appends the program's name and the rules that act on packets, without the lines that every script has. */
+void command_log_summary(struct buf *, struct slice command);
+/* Takes the next line off the front: the program, or a line of its script. */
+struct slice command_log_next_line(struct slice *command);
 
 #endif

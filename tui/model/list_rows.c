@@ -1,10 +1,6 @@
 /* list_rows.c - which rows each view has, and their text. */
-#include "command_log.h"
 #include "failure_screen.h"
-#include "failure_story.h"
-#include "flow_folds.h"
 #include "list.h"
-#include "refreshes.h"
 #include "rows.h"
 
 /* --- the order of rows --- */

@@ -6,7 +6,7 @@
 #define DLAB_OWN_CLUSTER_H
 
 #include "dash.h"
-#include "experiment_result.h"
+#include "experiment.h"
 
 struct own_cluster {
 	enum { OWN_CLUSTER_OFF, OWN_CLUSTER_STARTING, OWN_CLUSTER_RUNNING } state;

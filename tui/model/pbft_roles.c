@@ -1,7 +1,6 @@
-#include "pbft_roles.h"
+#include "traffic.h"
 
 #include "byzantine_mark.h"
-#include "message_fields.h"
 
 void pbft_roles_init(struct pbft_roles *p)
 {

@@ -1,4 +1,4 @@
-#include "periods.h"
+#include "survey.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "refreshes.h"
+#include "list.h"
 
 static bool is_evidence_or_its_request(const struct dash *d, uint64_t seq)
 {

@@ -1,4 +1,4 @@
-#include "serving_text.h"
+#include "sharing.h"
 
 void serving_print(struct buf *b, const struct dash *d)
 {

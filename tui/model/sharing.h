@@ -20,4 +20,10 @@ void sharing_key_address(struct dash *, const char *arg);
 void sharing_key_new_address(struct dash *, const char *arg);
 void sharing_key_visitors(struct dash *, const char *arg);
 
+/* --- serving_text.c: what the dashboard says about a served run: its address, first commands and waiting
+ * clients --- */
+
+/* Appends up to three lines. The last one matters least, because a message may cover it. */
+void serving_print(struct buf *, const struct dash *);
+
 #endif

@@ -5,14 +5,77 @@
 #ifndef DLAB_SURVEY_H
 #define DLAB_SURVEY_H
 
-#include "boards.h"
-#include "chart_index.h"
-#include "fault_rows.h"
-#include "periods.h"
-#include "source.h"
 #include "traffic.h"
-#include "work_index.h"
 
+/* --- fault_rows.c: what happened to the cluster, as the rows that Logs shows between the nodes' lines: faults,
+ * crashes, restarts and the verdict. The faults of one instant make one row, so that a partition reads as one --- */
+
+#define FAULT_ROW_NO_CUTS "no partition"
+
+struct fault_row {
+	uint32_t seq; /* its last event */
+	char *text;   /* owned; NULL unless the event is a FAULT */
+};
+
+struct fault_rows {
+	struct fault_row *row; /* owned; ascending */
+	size_t n, cap;
+	int64_t instant_ns;    /* of the last row */
+	size_t listed;         /* bytes of its text before the cut links */
+	bool cuts;             /* it has changed the cut links */
+};
+
+/* Takes every event in order. `now` is the moment after it. */
+void fault_rows_add(struct fault_rows *, const struct lanes *, const struct moment *now, const struct event *);
+void fault_rows_done(struct fault_rows *);
+/* The index of the last row that is not after seq; -1 if there is none. */
+int64_t fault_rows_find(const struct fault_rows *, uint64_t seq);
+
+/* --- periods.c: the bands of the Timeline view: when each node was up, led or was paused, and when links had
+ * faults --- */
+
+enum period_kind {
+	PERIOD_NONE,
+	PERIOD_UP, PERIOD_LEADER, PERIOD_PAUSED, PERIOD_SCRIPTED, PERIOD_DOWN, /* of a node */
+	PERIOD_CUT,  /* some links are blocked; `detail` is 1 for a probe of the grader's */
+	PERIOD_LINKS /* some links have other faults */
+};
+
+/* Rows after those of the nodes. */
+enum { PERIOD_ROW_CUTS = NODES_MAX, PERIOD_ROW_LINKS, PERIOD_ROWS };
+
+/* It lasts until the next one of its row begins. */
+struct period {
+	int64_t from_ns;
+	uint32_t seq;   /* its first event; for links, the last fault of that instant */
+	int32_t detail; /* a leader's term or -1; for PERIOD_LINKS, the FAULT_BITs in force */
+	uint8_t kind;   /* enum period_kind */
+};
+
+struct period_row {
+	struct period *period; /* owned; in order */
+	size_t n, cap;
+};
+
+struct periods {
+	struct period_row row[PERIOD_ROWS];
+	int64_t view; /* of PBFT, at the last event */
+};
+
+/* After an event; all borrowed. */
+struct period_inputs {
+	const struct moment *moment;
+	const struct board *board;
+	const struct pbft_roles *pbft;
+};
+
+void periods_done(struct periods *);
+/* The run's next event. */
+void periods_see(struct periods *, const struct period_inputs *, const struct event *);
+/* The number of periods that have begun by this time. */
+size_t periods_begun(const struct period_row *, int64_t t_ns);
+
+/* --- survey.c --- */
 enum { SURVEY_KEY_EVERY = 4096 };
 #define ANNOUNCEMENT_MARK "! "
 

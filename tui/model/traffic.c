@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "event_types.h"
-#include "fault.h"
 #include "shorten.h"
 
 enum { FLIGHT_MAX_S = 60, FLIGHTS_MIN = 16 };

@@ -3,11 +3,68 @@
 #ifndef DLAB_TRAFFIC_H
 #define DLAB_TRAFFIC_H
 
-#include "kademlia_lookup.h"
-#include "pbft_roles.h"
+#include "field.h"
+#include "proto.h"
 #include "snapshot_index.h"
-#include "source.h"
 
+/* --- kademlia_lookup.c: follows the Kademlia lookup for a client's request, from the messages alone.
+ *
+ * A node's ID is the `id` of its `join` request. A `lookup`, `put` or `get` starts a lookup. The node's requests with
+ * the same `target` are its queries, and the `contacts` in their replies are what it learns. One lookup is followed at
+ * a time. */
+
+enum contact_state { CONTACT_UNUSED, CONTACT_LEARNED, CONTACT_ASKED, CONTACT_REPLIED, CONTACT_FOUND, CONTACT_STORE };
+
+struct lookup_contact {
+	int32_t id;      /* -1: it has not joined */
+	uint32_t query;  /* the seq of the first query that it was sent */
+	uint8_t state;   /* enum contact_state */
+	int8_t via;      /* the node whose reply named it before it was asked; -1: none */
+};
+
+struct kademlia_lookup {
+	int origin;      /* the node that does the lookup; -1: there has been none */
+	int client;
+	int32_t target;
+	int64_t began_ns;
+	bool finished;   /* the client has its reply */
+	struct lookup_contact contact[NODES_MAX];
+};
+
+void kademlia_lookup_init(struct kademlia_lookup *);
+/* The next event, in order. */
+void kademlia_lookup_apply(struct kademlia_lookup *, struct source *, const struct event *);
+
+/* --- pbft_roles.c: PBFT's primary and the Byzantine nodes, from the messages alone.
+ *
+ * The primary is the sender of a `pre_prepare` or `new_view` for the highest view that is its turn. A node is Byzantine
+ * once the lab has altered or withheld one of its messages, or once it has equivocated: it has sent two replicas
+ * pre-prepares of one view that contradict each other. */
+
+enum { PBFT_REPLICAS_MAX = 16, PBFT_DIGEST_SHOWN = 4 };
+
+/* The latest pre-prepare that was sent to one replica. */
+struct pre_prepare {
+	uint64_t cause;  /* the event that its sender was handling */
+	uint64_t digest; /* a hash of it */
+	int64_t view, number;
+	int16_t from;    /* -1: there has been none */
+	bool alone;      /* the replica got no other from that handler */
+	char digest_start[PBFT_DIGEST_SHOWN + 1];
+};
+
+struct pbft_roles {
+	int primary;     /* -1: not known */
+	int64_t view;
+	lane_set byzantine, equivocated;
+	struct pre_prepare to[PBFT_REPLICAS_MAX];
+};
+
+void pbft_roles_init(struct pbft_roles *);
+/* The next event, in order. */
+void pbft_roles_apply(struct pbft_roles *, struct source *, const struct event *);
+
+/* --- traffic.c --- */
 enum { TRAFFIC_TIMERS = 6, TRAFFIC_RECENT = 8, TRAFFIC_TYPES = 40, TIMER_NAME_SIZE = 28 };
 
 struct pending_timer {
@@ -88,5 +145,18 @@ void traffic_index_done(struct traffic_index *);
 void traffic_index_add(struct traffic_index *, struct source *, const struct event *);
 /* After event seq; borrowed until the next call. Far ahead of the survey, the result is `partial`. */
 const struct cluster_traffic *traffic_at(struct traffic_index *, struct source *, uint64_t seq);
+
+/* --- reads message bodies from a run file, which may hold anything --- */
+static inline bool body_is_object(struct slice body)
+{
+	return body.n && body.s[0] == '{' && json_valid(body, NULL);
+}
+
+/* A non-negative integer member of a valid object; otherwise -1. */
+static inline int64_t body_number(struct slice body, const char *key)
+{
+	int64_t n = field_int_or(body, key, -1);
+	return n >= 0 ? n : -1;
+}
 
 #endif

@@ -1,4 +1,4 @@
-#include "work_index.h"
+#include "snapshot_index.h"
 
 #include <stddef.h>
 #include <stdlib.h>

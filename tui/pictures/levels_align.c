@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "compare.h"
-#include "levels_layout.h"
+#include "picture_layout.h"
 
 struct indexes {
 	double value[DRAWING_ITEMS]; /* ascending, each once */

@@ -1,4 +1,4 @@
-#include "levels_layout.h"
+#include "picture_layout.h"
 
 #include <math.h>
 #include <stdlib.h>

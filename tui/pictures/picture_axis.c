@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "axis_layout.h"
 #include "overflow.h"
+#include "picture_layout.h"
 #include "text.h"
 
 enum { SHORTEST_LABEL = 4, TALL = 200 };

@@ -1,8 +1,8 @@
 /* picture_levels.c - a `levels` picture: named rows of blocks, some of them in boxes. */
 #include <stdlib.h>
 
-#include "levels_layout.h"
 #include "overflow.h"
+#include "picture_layout.h"
 #include "reachability.h"
 #include "text.h"
 

@@ -1,4 +1,3 @@
-#include "animation.h"
 
 #include <stdlib.h>
 

@@ -6,7 +6,8 @@
 #ifndef DLAB_SITE_H
 #define DLAB_SITE_H
 
-#include "arena.h"
+#include <md4c.h>
+
 #include "file_list.h"
 #include "lab.h"
 #include "scenario_files.h"
@@ -80,5 +81,23 @@ int site_build_demos(struct site *, struct err *);
 int site_check_folder(const char *folder, struct err *);
 /* Writes the files, and removes those that only the earlier site had. Other files in the folder are kept. */
 int site_write(const struct site *, const char *folder, struct err *);
+
+/* --- site_code.c: the code spans and code blocks of a page, in each language of the site's switch --- */
+enum { SITE_LANGUAGES = 6, SITE_MARKDOWN_FLAGS = MD_FLAG_TABLES | MD_FLAG_NOHTML };
+
+/* Python, in which the lessons are written, is the first. */
+extern const char *const site_languages[SITE_LANGUAGES];
+
+struct site_code {
+	struct buf texts[SITE_LANGUAGES]; /* owned; the pieces of code in order, each ended by a NUL */
+	size_t at[SITE_LANGUAGES];        /* of the next piece */
+};
+
+/* Without `translate`, every language has the code of the source. */
+void site_code_open(struct site_code *, struct slice markdown, const struct lab *, bool translate);
+/* Appends the next piece as a <code> element, or as one for each language if they differ. Returns the piece in Python,
+ * borrowed until site_code_close. */
+const char *site_code_next(struct site_code *, struct buf *html);
+void site_code_close(struct site_code *);
 
 #endif

@@ -1,4 +1,4 @@
-#include "site_code.h"
+#include "site.h"
 
 #include "export.h"
 #include "lesson_language.h"

@@ -5,7 +5,6 @@
 
 #include "export.h"
 #include "site.h"
-#include "site_code.h"
 
 #define TITLE_START "<details> <summary>"
 #define TITLE_END "</summary>"

@@ -1,4 +1,4 @@
-#include "board_plan.h"
+#include "view_board.h"
 
 #include <stdio.h>
 
@@ -234,7 +234,7 @@ static uint64_t worth(const struct board_plan *p, int column)
 	return (column == p->odd ? UINT64_C(1) << 60 : 0) | (p->b->group[c->group].votes ? 0 : UINT64_C(1) << 50) | age;
 }
 
-struct choice {
+struct column_choice {
 	bool in[BOARD_COLUMNS];
 	int w[BOARD_COLUMNS];
 	int heading_w[BOARD_COLUMNS]; /* the first column that is shown of a group is at least this wide */
@@ -246,7 +246,7 @@ static int gap_after(int previous)
 	return previous < 0 ? TRACK_W - 1 : GROUP_GAP;
 }
 
-static int width_of(const struct board_plan *p, const struct choice *c)
+static int width_of(const struct board_plan *p, const struct column_choice *c)
 {
 	int w = 0, group = -1;
 	for (int i = 0; i < p->b->columns; i++) {
@@ -259,7 +259,7 @@ static int width_of(const struct board_plan *p, const struct choice *c)
 }
 
 /* Narrows all columns evenly until they fit, but none below its `least` width. */
-static void narrow(const struct board_plan *p, struct choice *c, const int *least, int room)
+static void narrow(const struct board_plan *p, struct column_choice *c, const int *least, int room)
 {
 	for (bool changed = true; changed && width_of(p, c) > room;) {
 		changed = false;
@@ -309,7 +309,7 @@ static bool is_current_term(const struct board *b, int column)
 }
 
 /* A filled table has the votes of the nodes' current terms, and earlier ones within a third of its width. */
-static void drop_old_votes(const struct board_plan *p, struct choice *c, int room)
+static void drop_old_votes(const struct board_plan *p, struct column_choice *c, int room)
 {
 	for (int i = p->b->columns - 1, used = 0; i >= 0; i--)
 		if (p->b->group[p->b->column[i].group].votes) {
@@ -321,7 +321,7 @@ static void drop_old_votes(const struct board_plan *p, struct choice *c, int roo
 
 /* Gives up padding first, then subscripts, then the ends of long words and of the states of cluster members. Numbers
  * stay whole. If columns must be left out even so, the others get their subscripts back. */
-static void choose_widths(const struct board_plan *p, struct choice *c, int room)
+static void choose_widths(const struct board_plan *p, struct column_choice *c, int room)
 {
 	int padded[BOARD_GROUPS], least[BOARD_COLUMNS], votes_w = 0;
 	for (int i = 0; i < p->b->columns; i++)
@@ -372,10 +372,10 @@ void plan_rank(const struct board_plan *p, int rank[BOARD_COLUMNS])
 }
 
 /* Widens the narrowest columns while there is room. Votes are short and secondary, and keep their width. */
-static void widen(const struct board_plan *p, struct choice *c, int room)
+static void widen(const struct board_plan *p, struct column_choice *c, int room)
 {
 	for (int w = CELL_LEAST; w <= CELL_FILLED; w++) {
-		struct choice wider = *c;
+		struct column_choice wider = *c;
 		for (int i = 0; i < p->b->columns; i++)
 			if (!p->b->group[p->b->column[i].group].votes)
 				wider.w[i] = larger(wider.w[i], w);
@@ -386,7 +386,7 @@ static void widen(const struct board_plan *p, struct choice *c, int room)
 }
 
 /* The first column of a group always names the group. The others do if all of them have room for it. */
-static void place_columns(struct board_plan *p, const struct choice *c)
+static void place_columns(struct board_plan *p, const struct column_choice *c)
 {
 	bool narrow_group[BOARD_GROUPS] = { false };
 	int x = p->r.x + 1 + p->head_w, group = -1;
@@ -408,7 +408,7 @@ static void place_columns(struct board_plan *p, const struct choice *c)
 
 static void choose_columns(struct board_plan *p, int room)
 {
-	struct choice c = { { false }, { 0 }, { 0 } };
+	struct column_choice c = { { false }, { 0 }, { 0 } };
 	int rank[BOARD_COLUMNS] = { 0 };
 	plan_rank(p, rank);
 	choose_widths(p, &c, room);

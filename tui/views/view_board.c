@@ -11,7 +11,7 @@
 #include "overflow.h"
 #include "text.h"
 #include "view_chart.h"
-#include "view_claims.h"
+#include "view_findings.h"
 
 enum { REPLY_MARKS_W = 5 }; /* the gap before a reply, its tick, and spaces */
 enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12, SHADE_LEAST = 2, SIDE_TEXT = 80, LEGEND_W = 21 };

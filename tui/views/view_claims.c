@@ -1,4 +1,4 @@
-#include "view_claims.h"
+#include "view_findings.h"
 
 #include <stdio.h>
 

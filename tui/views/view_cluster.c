@@ -5,10 +5,9 @@
 #include "network.h"
 #include "overflow.h"
 #include "view_chart.h"
-#include "view_claims.h"
+#include "view_findings.h"
 #include "view_performance.h"
 #include "view_picture.h"
-#include "view_verdict.h"
 
 enum { NODE_COUNT_W = 22, TITLE_FROM_H = 20, ROOMY_H = 28 };
 enum { REQUESTS_FROM_H = 20, DRAWING_H = 15 };

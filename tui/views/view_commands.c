@@ -1,5 +1,5 @@
 /* view_commands.c - the tc, nft and docker commands of a run, with the selected one in full. */
-#include "command_log.h"
+#include "list.h"
 #include "overflow.h"
 #include "shorten.h"
 #include "view_list.h"

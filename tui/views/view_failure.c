@@ -1,13 +1,10 @@
-#include "view_failure.h"
+#include "view_findings.h"
 
 #include "failure_screen.h"
-#include "failure_story.h"
 #include "markdown.h"
 #include "overflow.h"
 #include "verdict_text.h"
 #include "view_chart.h"
-#include "view_claims.h"
-#include "view_verdict.h"
 
 enum {
 	TEXT_W_MAX = 130,

@@ -1,6 +1,6 @@
 /* view_flow.c - nodes as columns, time downwards, a row per event. */
 #include "diagram.h"
-#include "flow_folds.h"
+#include "list.h"
 #include "network.h"
 #include "overflow.h"
 #include "performance.h"

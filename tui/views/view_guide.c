@@ -2,8 +2,7 @@
 #include <stdlib.h>
 
 #include "dash.h"
-#include "guide_find.h"
-#include "guide_folds.h"
+#include "guide_keys.h"
 #include "overflow.h"
 #include "text.h"
 

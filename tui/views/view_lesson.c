@@ -3,7 +3,7 @@
 
 #include "compare.h"
 #include "course_text.h"
-#include "guide_find.h"
+#include "guide_keys.h"
 #include "key.h"
 #include "lab_picture.h"
 #include "lesson.h"

@@ -5,7 +5,7 @@
 #include "overflow.h"
 #include "rows.h"
 #include "text.h"
-#include "view_claims.h"
+#include "view_findings.h"
 #include "view_list.h"
 
 enum { WHO_W = 14, BAR_MIN_W = 10, LIVE_OPS_MAX = 200 }; /* a live run is judged again with each operation */

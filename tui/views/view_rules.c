@@ -1,4 +1,4 @@
-#include "view_rules.h"
+#include "view_findings.h"
 
 #include "failure_screen.h"
 #include "live_report.h"

@@ -6,9 +6,7 @@
 #include "overflow.h"
 #include "phase_log.h"
 #include "rows.h"
-#include "view_failure.h"
-#include "view_rules.h"
-#include "view_story.h"
+#include "view_findings.h"
 
 enum { SELECTED_LINES = 3 }; /* at most, for the body of the selected evidence */
 

@@ -1,5 +1,5 @@
 /* view_share_address.c - the screen from which the class joins a shared run. */
-#include "qr_code.h"
+#include "share_link.h"
 #include "theme.h"
 #include "view_audience.h"
 

@@ -1,6 +1,6 @@
-#include "view_story.h"
+#include "view_findings.h"
 
-#include "failure_story.h"
+#include "failure_screen.h"
 #include "overflow.h"
 
 enum { LABEL_W = 10 };

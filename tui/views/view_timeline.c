@@ -1,4 +1,4 @@
-/* view_timeline.c - the whole run on one screen, as bands (periods.h). A band has a label if that fits inside it.
+/* view_timeline.c - the whole run on one screen, as bands (periods.c). A band has a label if that fits inside it.
  * Everything else is named only under the cursor (timeline_caption.h). */
 #include <math.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "text.h"
 #include "timeline_caption.h"
 #include "view_board.h"
-#include "view_verdict.h"
+#include "view_findings.h"
 #include "view_wide.h"
 
 enum { NAME_W = 10, SCALE_H = 1, CURSOR_H = 1, LEGEND_H = 1, SIDES_LEAST = 9 /* " n1 | n2 " */ };

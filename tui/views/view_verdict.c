@@ -1,4 +1,4 @@
-#include "view_verdict.h"
+#include "view_findings.h"
 
 #include "failure_screen.h"
 #include "node_summary.h"

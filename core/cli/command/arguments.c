@@ -9,7 +9,6 @@
 #include "language.h"
 #include "mit_course.h"
 #include "mit_words.h"
-#include "option_rules.h"
 #include "time_units.h"
 #include "workspace.h"
 

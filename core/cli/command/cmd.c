@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "arguments.h"
 #include "catalogue.h"
 #include "course_view.h"
 #include "live_workloads.h"
-#include "long_dash.h"
 #include "server_lab.h"
 #include "workload_labs.h"
 #include "workspace.h"

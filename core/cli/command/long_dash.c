@@ -1,4 +1,4 @@
-#include "long_dash.h"
+#include "arguments.h"
 
 enum { DASH_BYTES = 3 }; /* each of them, in UTF-8 */
 

@@ -1,4 +1,4 @@
-#include "option_rules.h"
+#include "arguments.h"
 
 #include "file_list.h"
 

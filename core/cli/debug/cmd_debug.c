@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "cmd.h"
-#include "debug_program.h"
+#include "debug_node.h"
 #include "debug_replay.h"
 #include "files.h"
 #include "initial_state.h"
@@ -12,7 +12,7 @@
 #include "runfile.h"
 #include "scratch.h"
 #include "step_list.h"
-#include "store_origin.h"
+#include "store_meta.h"
 
 extern const struct command cmd_debug;
 

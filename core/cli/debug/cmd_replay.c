@@ -24,11 +24,10 @@
 #include "rows.h"
 #include "runfile.h"
 #include "step_list.h"
-#include "store_origin.h"
+#include "store_meta.h"
 #include "text.h"
 #include "verdict_layout.h"
 #include "workspace.h"
-#include "wrap.h"
 #include "work_meter.h"
 
 extern const struct command cmd_replay;

@@ -14,7 +14,7 @@
 #include "rows.h"
 #include "runfile.h"
 #include "shrink.h"
-#include "store_origin.h"
+#include "store_meta.h"
 #include "text.h"
 #include "turns.h"
 #include "verdict_text.h"

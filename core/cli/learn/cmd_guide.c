@@ -14,7 +14,6 @@
 #include "manual.h"
 #include "markdown.h"
 #include "pager.h"
-#include "sdk_reference.h"
 #include "workload_labs.h"
 
 extern const struct command cmd_guide;

@@ -9,11 +9,9 @@
 #include "guide.h"
 #include "lesson_view.h"
 #include "manual.h"
-#include "sdk_reference.h"
-#include "section_index.h"
 #include "shorten.h"
 #include "text.h"
-#include "wrap.h"
+#include "verdict_layout.h"
 
 enum { INDENT = 4, EXCERPT_ROWS = 2 };
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "bench_report.h"
+#include "bench.h"
 #include "call_origin.h"
 #include "catalogue.h"
 #include "cmd.h"

@@ -4,8 +4,8 @@
 
 #include "explain.h"
 #include "fallback.h"
+#include "maelstrom.h"
 #include "maelstrom_options.h"
-#include "maelstrom_settings.h"
 #include "maelstrom_store.h"
 #include "report.h"
 #include "status_line.h"

@@ -7,13 +7,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "event_types.h"
 #include "fault_effect.h"
 #include "live_report.h"
 #include "live_workloads.h"
 #include "monitor.h"
 #include "request_examples.h"
-#include "run_command.h"
 #include "save_replay.h"
 #include "scenario_syntax.h"
 #include "served_run.h"

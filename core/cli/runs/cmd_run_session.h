@@ -5,13 +5,15 @@
 #ifndef DLAB_CMD_RUN_SESSION_H
 #define DLAB_CMD_RUN_SESSION_H
 
+#include "cmd.h"
+#include "data_folder.h"
 #include "folds.h"
 #include "live_command.h"
 #include "live_notices.h"
 #include "node_code.h"
-#include "play.h"
 #include "rows.h"
 #include "scenario_save.h"
+#include "text_input.h"
 
 /* Of an earlier run: what was typed, and after which event at which time. */
 struct session_line {
@@ -73,5 +75,26 @@ void session_report(struct play *, json_t *report);
 /* What was typed in a stored run of free play, up to a time. 0, or -1 and an error. */
 int session_script_read(struct session_script *, struct store_run *, int64_t until_ns, int64_t until_seq, struct err *);
 void session_script_done(struct session_script *);
+
+/* --- run_sources.c: the options --data and --input of `dlab run` --- */
+struct run_sources {
+	const char *data_path; /* borrowed; or NULL */
+	bool has_input;
+	struct data_folder data;
+	struct text_input input;
+	struct arena words;    /* those that run_sources_init has put into argv */
+};
+
+/* Rewrites `--input A B` as `--input A --input=B`, for cmd_parse. */
+void run_sources_init(struct run_sources *, int argc, char **argv);
+void run_sources_done(struct run_sources *);
+
+/* The following return 0, or an exit status after printing the reason. */
+
+int run_sources_add_input(struct run_sources *, const char *path);
+/* Completes the spec of a new cluster. The lab may be NULL. */
+int run_sources_open(struct run_sources *, const struct lab *, struct run_spec *);
+/* Completes the spec of a fork of that run. */
+int run_sources_open_fork(struct run_sources *, struct store_run *, struct run_spec *);
 
 #endif

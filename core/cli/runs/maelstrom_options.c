@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
+#include "arguments.h"
 #include "files.h"
-#include "long_dash.h"
 
 extern const struct command cmd_maelstrom;
 

@@ -22,4 +22,9 @@ extern const struct cmd_option maelstrom_option_table[];
 int maelstrom_command_read(struct maelstrom_command *, int argc, char **argv);
 void maelstrom_command_done(struct maelstrom_command *);
 
+/* --- maelstrom_usage.c: usage errors for people who type Maelstrom's workload names and options. The function returns
+ * true if it recognized the input and printed the error --- */
+
+bool explain_maelstrom_command(const struct command *c, int argc, char **argv);
+
 #endif

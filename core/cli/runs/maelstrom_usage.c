@@ -1,4 +1,4 @@
-#include "maelstrom_usage.h"
+#include "maelstrom_options.h"
 
 #include "workload_labs.h"
 #include "workspace.h"

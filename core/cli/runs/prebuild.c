@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "build_warnings.h"
 #include "cmd.h"
+#include "rebuild.h"
 #include "subprocess.h"
 
 enum { NICENESS = 10, POLL_MS = 50, CLEANUP_MS = 3000 };

@@ -1,9 +1,8 @@
-#include "run_sources.h"
+#include "cmd_run_session.h"
 
 #include "catalogue.h"
 #include "files.h"
 #include "initial_state.h"
-#include "workspace.h"
 
 extern const struct command cmd_run;
 

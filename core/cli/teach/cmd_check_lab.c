@@ -8,15 +8,15 @@
 #include "cmd.h"
 #include "files.h"
 #include "hints_file.h"
+#include "lab_file.h"
 #include "lab_folder.h"
 #include "lab_search.h"
-#include "lab_trial.h"
 #include "lesson_rules.h"
 #include "reference.h"
 #include "report.h"
-#include "schedule_syntax.h"
 #include "scratch.h"
 #include "server_lab.h"
+#include "trials.h"
 #include "workspace_labs.h"
 
 extern const struct command cmd_check_lab;

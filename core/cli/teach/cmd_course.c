@@ -2,17 +2,17 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "authoring_examples.h"
 #include "cmd.h"
+#include "cmd_course.h"
 #include "cmd_course_package.h"
-#include "course_example.h"
-#include "course_review.h"
+#include "course_checks.h"
 #include "course_update.h"
 #include "course_view.h"
 #include "files.h"
-#include "own_lab_trial.h"
-#include "scenario_trial.h"
 #include "style.h"
 #include "text.h"
+#include "trials.h"
 #include "workspace_course.h"
 
 extern const struct command cmd_course;

@@ -2,20 +2,15 @@
 
 #include <stdlib.h>
 
-#include "cmd_grade_course.h"
+#include "assignments.h"
+#include "cmd_course.h"
+#include "cmd_grade.h"
+#include "course_checks.h"
 #include "course_copy.h"
-#include "course_grading.h"
-#include "course_weights.h"
-#include "demo_recordings.h"
 #include "files.h"
 #include "lab_search.h"
-#include "missing_tests.h"
-#include "own_lab_package.h"
-#include "own_lab_trial.h"
 #include "package.h"
 #include "package_manifest.h"
-#include "package_secret.h"
-#include "student_package.h"
 #include "workspace_course.h"
 
 enum { SEEDS_MAX = 100000 };

@@ -3,12 +3,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cmd_grade_course.h"
-#include "cmd_grade_ledger.h"
-#include "cmd_grade_session.h"
+#include "cmd_grade.h"
+#include "course_checks.h"
 #include "files.h"
 #include "identity.h"
-#include "missing_tests.h"
 #include "package.h"
 
 /* A value that was pasted, or read from a file, often ends in a line break. */

@@ -1,8 +1,8 @@
-#include "cmd_grade_canvas.h"
+#include "cmd_grade.h"
 
 #include <strings.h>
 
-#include "canvas_times.h"
+#include "canvas.h"
 #include "identity.h"
 #include "roster.h"
 #include "semester_teams.h"

@@ -1,7 +1,6 @@
-#include "cmd_grade_course.h"
+#include "cmd_grade.h"
 
-#include "course_grading.h"
-#include "file_list.h"
+#include "assignments.h"
 #include "files.h"
 #include "lab_search.h"
 #include "lesson_rules.h"
@@ -9,8 +8,8 @@
 #include "markdown_source.h"
 #include "registry.h"
 #include "rubric.h"
-#include "scenario_trial.h"
 #include "stranger.h"
+#include "trials.h"
 
 enum { LESSON_BYTES = 1 << 20 };
 

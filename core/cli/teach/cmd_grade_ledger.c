@@ -1,11 +1,11 @@
-#include "cmd_grade_ledger.h"
+#include "cmd_grade.h"
 
 #include <stdlib.h>
 
 #include "files.h"
 #include "identity.h"
 #include "lateness.h"
-#include "submission_names.h"
+#include "roster.h"
 
 static bool is_inside(const char *path, const char *folder)
 {

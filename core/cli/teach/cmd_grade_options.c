@@ -1,14 +1,12 @@
-#include "cmd_grade_options.h"
+#include "cmd_grade.h"
 
 #include <stdlib.h>
 
-#include "canvas_times.h"
-#include "cmd_grade_course.h"
+#include "canvas.h"
 #include "package.h"
 #include "push.h"
 #include "rubric.h"
-#include "scenario_trial.h"
-#include "semester_update.h"
+#include "trials.h"
 #include "workspace.h"
 #include "workspace_course.h"
 

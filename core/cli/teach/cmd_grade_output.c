@@ -1,4 +1,4 @@
-#include "cmd_grade_output.h"
+#include "cmd_grade.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,15 +1,14 @@
-#include "cmd_grade_runs.h"
+#include "cmd_grade.h"
 
 #include <stdio.h>
 
-#include "cmd_grade_output.h"
 #include "forms.h"
 #include "grade_runs.h"
 #include "identity.h"
 #include "ledger_replay.h"
 #include "pending_entries.h"
-#include "student_joins.h"
-#include "student_removal.h"
+#include "semester_attempts.h"
+#include "student_data.h"
 
 bool grade_amends(const struct grade_amendment *a)
 {

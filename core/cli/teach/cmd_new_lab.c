@@ -4,9 +4,9 @@
 #include <dirent.h>
 #include <stdlib.h>
 
+#include "authoring_examples.h"
 #include "catalogue.h"
 #include "cmd.h"
-#include "example_lab.h"
 #include "files.h"
 #include "lab_folder.h"
 #include "lab_search.h"

@@ -1,14 +1,14 @@
-#include "course_review.h"
+#include "cmd_course.h"
 
 #include <stdlib.h>
 
+#include "authoring_examples.h"
 #include "catalogue.h"
-#include "cmd_grade_course.h"
+#include "cmd_grade.h"
 #include "course_copy.h"
 #include "course_lesson.h"
 #include "course_text.h"
 #include "course_view.h"
-#include "example_lab.h"
 #include "files.h"
 #include "guide.h"
 #include "registry.h"

@@ -1,13 +1,13 @@
-#include "own_lab_package.h"
+#include "cmd_course.h"
 
 #include <stdlib.h>
 
 #include "cmd.h"
-#include "demo_recordings.h"
+#include "course_checks.h"
 #include "file_list.h"
 #include "files.h"
 #include "lab_search.h"
-#include "own_lab_trial.h"
+#include "package.h"
 #include "reference.h"
 #include "registry.h"
 #include "scenario_files.h"

@@ -1,7 +1,5 @@
-#include "canvas_assignment.h"
+#include "canvas.h"
 
-#include "canvas_fields.h"
-#include "canvas_reply.h"
 #include "identity.h"
 #include "platform.h"
 

@@ -1,11 +1,9 @@
-#include "canvas_client.h"
+#include "canvas.h"
 
 #include <stdio.h>
 #include <strings.h>
 #include <unistd.h>
 
-#include "canvas_reply.h"
-#include "certificates.h"
 #include "compare.h"
 
 enum { TRIES = 6, TIMEOUT_S = 30, UPLOAD_TIMEOUT_S = 120, REPLY_BYTES = 64 << 20 };

@@ -1,10 +1,9 @@
-#include "canvas_feedback.h"
+#include "canvas.h"
 
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "canvas_reply.h"
 #include "compare.h"
 
 #define FILE_PREFIX "dlab-feedback-"

@@ -1,4 +1,4 @@
-#include "canvas_fields.h"
+#include "canvas.h"
 
 #include "file_list.h"
 #include "timestamp.h"

@@ -1,4 +1,4 @@
-#include "canvas_reply.h"
+#include "canvas.h"
 
 #include <math.h>
 

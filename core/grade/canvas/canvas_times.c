@@ -1,4 +1,4 @@
-#include "canvas_times.h"
+#include "canvas.h"
 
 #include <math.h>
 #include <strings.h>

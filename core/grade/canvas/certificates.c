@@ -1,4 +1,4 @@
-#include "certificates.h"
+#include "canvas.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "csv_table.h"
+#include "csv.h"
 #include "file_list.h"
 #include "files.h"
 #include "identity.h"

@@ -1,4 +1,4 @@
-#include "attempts.h"
+#include "download.h"
 
 #include <ctype.h>
 #include <regex.h>

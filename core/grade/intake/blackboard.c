@@ -1,4 +1,4 @@
-#include "blackboard.h"
+#include "platform.h"
 
 #include <fnmatch.h>
 

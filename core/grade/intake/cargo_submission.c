@@ -1,4 +1,4 @@
-#include "cargo_submission.h"
+#include "locate.h"
 
 #include "cargo_workspace.h"
 #include "files.h"

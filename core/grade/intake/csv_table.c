@@ -1,4 +1,3 @@
-#include "csv_table.h"
 
 #include <ctype.h>
 #include <math.h>

@@ -5,13 +5,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "blackboard.h"
 #include "encoding.h"
 #include "files.h"
-#include "gradescope_metadata.h"
 #include "identity.h"
 #include "locate.h"
-#include "loose_files.h"
 #include "platform.h"
 
 enum { DOWNLOAD_GB = 16, DOWNLOAD_FILES = 2000000, METADATA_BYTES = 64 << 20, WHO_MAX = 200, WRAPPERS_MAX = 4 };
@@ -30,8 +27,8 @@ struct layout {
 	struct file_list entries, ignored;
 	const char *platform;   /* NULL if none was recognized */
 	const char *assignment; /* GitHub Classroom: the prefix of each repository */
-	const json_t *prefixes; /* loose_files.h; or NULL */
-	json_t *blackboard;     /* blackboard.h; or NULL */
+	const json_t *prefixes; /* loose_files.c; or NULL */
+	json_t *blackboard;     /* blackboard.c; or NULL */
 	bool canvas, gradescope;
 	bool in_unknown_folder; /* it was found inside a folder that could be a student's */
 };

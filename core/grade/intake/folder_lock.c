@@ -1,4 +1,4 @@
-#include "folder_lock.h"
+#include "output_folder.h"
 
 #include <errno.h>
 #include <fcntl.h>

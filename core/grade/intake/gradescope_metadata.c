@@ -1,4 +1,4 @@
-#include "gradescope_metadata.h"
+#include "download.h"
 
 #include <stdlib.h>
 #include <yaml.h>

@@ -1,4 +1,4 @@
-/* intake.h - makes a private copy of a submission for one lab. locate.h and repair.h then turn it into a workspace.
+/* intake.h - makes a private copy of a submission for one lab. locate.h then turns it into a workspace.
  *
  * The copy contains no links, and none of the student's code has run in it, so it is safe to edit. */
 #ifndef DLAB_INTAKE_H

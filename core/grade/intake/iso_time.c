@@ -1,4 +1,4 @@
-#include "iso_time.h"
+#include "timestamp.h"
 
 #include <ctype.h>
 #include <strings.h>

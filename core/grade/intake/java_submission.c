@@ -1,4 +1,4 @@
-#include "java_submission.h"
+#include "locate.h"
 
 #include "files.h"
 #include "starter_kit.h"

@@ -4,12 +4,9 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "cargo_submission.h"
 #include "encoding.h"
 #include "files.h"
-#include "java_submission.h"
 #include "registry.h"
-#include "repair.h"
 #include "starter_kit.h"
 #include "workspace.h"
 

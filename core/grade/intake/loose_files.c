@@ -1,4 +1,4 @@
-#include "loose_files.h"
+#include "download.h"
 
 #include <ctype.h>
 #include <fnmatch.h>

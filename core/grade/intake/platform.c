@@ -2,8 +2,6 @@
 
 #include <ctype.h>
 
-#include "blackboard.h"
-
 #define DIGITS "0123456789"
 
 /* The length of a database ID that is followed by an underscore, or 0. */

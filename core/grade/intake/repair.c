@@ -1,14 +1,12 @@
-#include "repair.h"
+#include "locate.h"
 
 #include <stdio.h>
 #include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cargo_submission.h"
 #include "encoding.h"
 #include "files.h"
-#include "java_submission.h"
 #include "starter_kit.h"
 
 enum { SCRIPT_BYTES = 4 << 20 };

@@ -1,4 +1,4 @@
-#include "shared_folder.h"
+#include "output_folder.h"
 
 #include <stdio.h>
 #include <stdlib.h>

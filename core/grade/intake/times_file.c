@@ -1,8 +1,7 @@
-#include "times_file.h"
 
 #include <stdlib.h>
 
-#include "csv_table.h"
+#include "csv.h"
 #include "files.h"
 #include "timestamp.h"
 

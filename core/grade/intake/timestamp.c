@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "file_list.h"
-#include "iso_time.h"
 
 enum { YEAR_MIN = 1970, CENTURY = 2000, SHORT_YEAR_MIN = 25, MONTHS = 12, WORD_MAX = 24 };
 

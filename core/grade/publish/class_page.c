@@ -4,16 +4,15 @@
 
 #include "adjustments.h"
 #include "assignments.h"
-#include "class_page_controls.h"
 #include "compare.h"
 #include "encoding.h"
 #include "files.h"
 #include "forms.h"
 #include "grade_html.h"
 #include "identity.h"
-#include "moodle_feedback.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
+#include "student_pages.h"
 
 enum { BINS = 10, TESTS_SHOWN = 10, NAMES_SHOWN = 5 };
 

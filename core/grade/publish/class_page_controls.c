@@ -1,4 +1,4 @@
-#include "class_page_controls.h"
+#include "class_page.h"
 
 const char CLASS_PAGE_CSS[] =
 	"nav{display:flex;flex-wrap:wrap;gap:.25rem;margin:1.5rem 0 0;border-bottom:1px solid var(--edge)}"

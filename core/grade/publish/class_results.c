@@ -4,7 +4,6 @@
 
 #include "absences.h"
 #include "adjustments.h"
-#include "class_rows.h"
 #include "identity.h"
 #include "lab_tests.h"
 #include "semester_scores.h"

@@ -7,7 +7,7 @@
 
 enum { CLASS_LABS_MAX = SEMESTER_LABS_MAX };
 
-/* A row: one student, or a team (class_rows.h). */
+/* A row: one student, or a team (class_rows.c). */
 struct student_result {
 	const char *who;
 	const struct student *student;
@@ -76,7 +76,7 @@ void class_results_check(const struct class_results *, json_t *warnings);
 /* The submission's grader error, unless the grader failed in the same test for an earlier one; or NULL.
  * With `of_run`, only rows that fail the run count as earlier. */
 const char *student_new_grader_error(const struct class_results *, const struct student_result *, bool of_run);
-/* The work of the row's first member whose score in this lab is not final (open_holds.h); or NULL. */
+/* The work of the row's first member whose score in this lab is not final (open_holds.c); or NULL. */
 const struct student_lab *student_held_work(const struct class_results *, const struct student_result *,
 	const char *lab);
 /* The sum over the assignment's labs. `points` has an entry for each lab. */
@@ -88,5 +88,17 @@ bool student_is_exported(const struct class_results *, const struct student_resu
 bool student_has_whole_score(const struct class_results *, const struct student_result *);
 /* The people who get such a score on a platform: all who are not marked "held". NULL after the last one. */
 const json_t *student_recipient(const struct class_results *, const struct student_result *, size_t index);
+
+/* --- class_rows.c: gives each student one row of the class's results, and the row a name.
+ *
+ * The members of a team share a row as long as all of their results are the same. A row is named after its latest
+ * submission by exactly these people, or else after its student. */
+
+/* Fills r->student with rows that have only a name, a student and an identity, sorted by name. */
+void class_rows_find(struct class_results *r);
+/* For a message about one lab: the row's name, unless that comes from a submission for another lab. */
+const char *class_row_name(struct semester *, const struct student_result *, size_t lab);
+/* The same, for the last of the labs that are exported. */
+const char *class_row_exported_name(struct semester *, const struct student_result *);
 
 #endif

@@ -1,4 +1,4 @@
-#include "class_rows.h"
+#include "class_results.h"
 
 #include <stdlib.h>
 

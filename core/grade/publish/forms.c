@@ -5,14 +5,10 @@
 
 #include "assignments.h"
 #include "files.h"
-#include "forms_ci.h"
 #include "grade_ledger.h"
 #include "lab_tests.h"
-#include "private_paths.h"
 #include "registry.h"
 #include "rubric.h"
-#include "scenario_grading.h"
-#include "student_report.h"
 
 enum { REPLAY_BYTES = 1 << 30 };
 

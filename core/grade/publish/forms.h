@@ -1,7 +1,7 @@
 /* forms.h - the files of one submission. They are written after each of its tests: a time-out keeps what was earned.
  *
  *     students/WHO/index.html results.json             student_report.h
- *                  junit.xml autolab.json result.json  forms_ci.h
+ *                  junit.xml autolab.json result.json  forms_ci.c
  *                  LAB-TEST.html                       the replay of a failure
  *     hidden/WHO/index.html LAB-TEST.html              for the instructor: the failures of a course's hidden tests
  *
@@ -22,5 +22,12 @@ int forms_replace_replays(const json_t *rubric, const char *folder, const char *
 	struct err *);
 /* Replaces a file, or removes it if the buffer is empty. Frees the buffer. */
 int forms_write(const char *folder, const char *name, struct buf *, struct err *);
+
+/* --- forms_ci.c: one submission's results as programs read them that start a grader by themselves --- */
+/* The last line that Autolab reads. */
+void form_autolab(struct buf *, const struct grade *, int n);
+/* result.json of Classroom 50; false outside of one. */
+bool form_classroom50(struct buf *, const struct grade *, int n);
+void form_junit(struct buf *, const struct grade *, int n);
 
 #endif

@@ -1,11 +1,10 @@
-#include "forms_ci.h"
+#include "forms.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "export.h"
-#include "json.h"
 
 /* A whole number as such: some readers take no other. */
 static json_t *number(double points)

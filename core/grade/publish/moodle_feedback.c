@@ -1,10 +1,8 @@
-#include "moodle_feedback.h"
 
 #include <stdio.h>
 #include <unistd.h>
 
 #include "archive_writer.h"
-#include "file_list.h"
 #include "files.h"
 #include "identity.h"
 #include "moodle_worksheet.h"

@@ -4,8 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "canvas_feedback.h"
-#include "canvas_reply.h"
+#include "canvas.h"
 #include "identity.h"
 #include "student_pages.h"
 

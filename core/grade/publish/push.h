@@ -5,14 +5,14 @@
  * USER is the Canvas ID if it is known, and otherwise sis_user_id:NUMBER or sis_login_id:LOGIN.
  * URL is that of the assignment, such as https://canvas.example/api/v1/courses/17/assignments/4. Sent again, a
  * score only replaces itself: whatever stops it, the same command goes on. After the scores, each student gets their
- * page (canvas_feedback.h). */
+ * page (canvas_feedback.c). */
 #ifndef DLAB_PUSH_H
 #define DLAB_PUSH_H
 
 #include "push_plan.h"
 
 struct push_report {
-	size_t sent;      /* scores that Canvas confirmed (canvas_reply.h) */
+	size_t sent;      /* scores that Canvas confirmed (canvas_reply.c) */
 	size_t lowered;   /* scores from which its late policy deducted points */
 	size_t hidden;    /* scores that their students cannot see yet */
 	size_t pages_attached, pages_unchanged;

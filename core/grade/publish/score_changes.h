@@ -20,7 +20,7 @@ int score_changes_set_baseline(struct semester *, struct err *);
 int score_changes_commit(struct semester *, const json_t *changes, struct err *);
 /* All committed changes, oldest first, each also with "recorded"; owned by the term. NULL and an error. */
 json_t *score_changes_log(struct semester *, struct err *);
-/* A copy of the changes, in which the last one of each held score (open_holds.h) says so; owned by the term. */
+/* A copy of the changes, in which the last one of each held score (open_holds.c) says so; owned by the term. */
 json_t *score_changes_mark_held(struct semester *, const json_t *changes);
 /* Appends "echo from 10 to 8: REASON". */
 void score_change_print(struct buf *, const json_t *change);

@@ -1,4 +1,4 @@
-#include "score_summary.h"
+#include "student_report.h"
 
 #include "grade_html.h"
 

@@ -5,10 +5,9 @@
 
 #include "absences.h"
 #include "csv.h"
-#include "csv_table.h"
 #include "forms.h"
 #include "identity.h"
-#include "moodle_feedback.h"
+#include "student_pages.h"
 
 struct table {
 	struct buf text;

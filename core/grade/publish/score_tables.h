@@ -15,4 +15,9 @@ bool score_tables_span_worksheets(const struct semester *);
  * that contradicts the database. */
 void score_tables_withdraw(const char *folder);
 
+/* --- semester_table.c: term.csv: a row for each student, also for one who is only in the roster, and the term's
+ * total --- */
+
+int semester_table_write(const struct class_results *, struct err *);
+
 #endif

@@ -1,10 +1,10 @@
-#include "semester_table.h"
+#include "score_tables.h"
 
 #include "absences.h"
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
-#include "unseen_attempts.h"
+#include "semester_attempts.h"
 
 static const char *const person_columns[][2] = { { "name", "name" }, { "student_number", "number" },
 	{ "login", "login" }, { "email", "email" }, { "section", "section" } };

@@ -7,17 +7,14 @@
 #include "advice.h"
 #include "claim_table.h"
 #include "code_findings.h"
+#include "decisions.h"
 #include "explanation.h"
 #include "files.h"
 #include "grade_html.h"
-#include "lab_build.h"
 #include "lab_folder.h"
 #include "lab_tests.h"
 #include "phase_log.h"
-#include "regrades.h"
 #include "rubric.h"
-#include "score_summary.h"
-#include "storm_count.h"
 
 static void add_subject(void *facts, const char *about, const char *text)
 {

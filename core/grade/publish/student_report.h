@@ -23,4 +23,8 @@ void student_report_page(struct buf *, const struct student_report *);
 void student_report_failures(struct buf *, const struct student_report *);
 void student_report_gradescope(struct buf *, const struct student_report *);
 
+/* --- score_summary.c: the table that begins a student's page: for each assignment, how its score came about --- */
+/* The grades of an assignment must be adjacent. `ungraded` is NULL, or further names up to a NULL. */
+void score_summary_add(struct buf *html, const struct grade *, int n, const char *const *ungraded);
+
 #endif

@@ -1,4 +1,4 @@
-#include "missing_work.h"
+#include "download_review.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -9,7 +9,7 @@
 #include "forms.h"
 #include "identity.h"
 #include "roster.h"
-#include "unseen_attempts.h"
+#include "semester_attempts.h"
 
 static bool has_anonymous_work(const struct semester *t, size_t lab)
 {

@@ -1,10 +1,9 @@
-#include "wrong_download.h"
+#include "download_review.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "file_list.h"
 #include "identity.h"
 #include "platform.h"
 

@@ -9,7 +9,6 @@
 #include "file_list.h"
 #include "identity.h"
 #include "registry.h"
-#include "regrades.h"
 #include "roster.h"
 #include "rubric.h"
 #include "semester_attempts.h"

@@ -1,4 +1,4 @@
-#include "class_grading.h"
+#include "grader.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -1,4 +1,3 @@
-#include "course_grading.h"
 
 #include "assignments.h"
 #include "course_copy.h"

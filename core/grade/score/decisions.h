@@ -15,6 +15,7 @@
 #ifndef DLAB_DECISIONS_H
 #define DLAB_DECISIONS_H
 
+#include "rubric.h"
 #include "semester.h"
 
 #define FACT_DECISION "adjustments"
@@ -25,7 +26,7 @@ bool item_is_additive(const char *item);
  * person for everyone. Each row is as in adjustments.h, or {reason, withdrawn}. */
 int decisions_store(struct semester *, json_t *groups, const char *path, struct err *);
 /* A row that its file had last time does not take back what another file has said since. This also applies to times
- * (given_times.h). Files are told apart by their ids, and `row` describes the row that is skipped. */
+ * (semester_update.h). Files are told apart by their ids, and `row` describes the row that is skipped. */
 const char *decisions_file_id(struct arena *, const char *path);
 void decisions_warn_of_skipped(struct semester *, const char *lab, const char *row);
 /* Whether the student gets a score even without work. An addition or deduction only changes a score. */
@@ -39,5 +40,29 @@ void decision_drop(struct semester *, struct student_lab *, const char *reason);
 /* Calls `found` for each pair of reasons that both count, although the new one may only reword the old one. */
 void decisions_each_rewording(struct semester *, const struct student_lab *,
 	void (*found)(void *ctx, const char *old, const char *new), void *ctx);
+
+/* --- disputes.c: what merged copies of a gradebook disagree about (ledger_merge.h).
+ *
+ * The merge stores a fact {lab, person, reason, state} for each student and lab. `state` has a fingerprint of each
+ * disputed decision as it counted after the merge. The dispute is open while any of those is unchanged, so it ends when
+ * someone enters them again, and not with an unrelated adjustment. */
+
+#define FACT_DISPUTE "dispute"
+
+/* The `state` for a student's work as it counts, and as it would count in another order of the runs. Owned. */
+json_t *dispute_state(struct semester *, const struct student_lab *counts, const struct student_lab *other);
+bool dispute_is_open(struct semester *, const struct student_lab *, json_t *state);
+/* Stores the values of `disputes` as facts of the current run. */
+int disputes_store(const struct ledger *, json_t *disputes, struct err *);
+
+/* --- regrades.c: drops a test from the scores, or gives its full points --- */
+/* A regrade is an adjustment (adjustments.h) whose item is a test, named as in the reports: "raft/storm". Its one row
+ * is {"reason": TEXT, "regrade": "dropped" or "full"}, with "everyone": true if it is for the whole class. */
+bool item_is_test(const char *item);
+bool regrade_drops(const json_t *row);
+/* Appends "dropped for everyone". */
+void regrade_print(struct buf *, const json_t *row);
+/* The lab's total stays the same: the other tests share the points of a dropped one, in proportion to their own. */
+void regrades_apply(const json_t *regrades, struct grade *, int n);
 
 #endif

@@ -1,4 +1,4 @@
-#include "disputes.h"
+#include "decisions.h"
 
 #include <stdio.h>
 

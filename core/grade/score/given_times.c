@@ -1,4 +1,4 @@
-#include "given_times.h"
+#include "semester_update.h"
 
 #include <math.h>
 

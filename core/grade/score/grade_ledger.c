@@ -6,7 +6,7 @@
 #include "assignments.h"
 #include "file_list.h"
 #include "files.h"
-#include "shared_folder.h"
+#include "output_folder.h"
 
 #define OF_LAB " WHERE who = ?1 AND lab = ?2"
 

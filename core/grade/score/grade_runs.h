@@ -13,7 +13,7 @@
  *     facts       [{kind, key, value}]: decisions, in which names and attempt numbers are already resolved
  *     merged      the ids of the runs that it brought from other folders
  *     undo        the ids of the runs that it takes back
- *     removed     see student_removal.h */
+ *     removed     see student_removal.c */
 #ifndef DLAB_GRADE_RUNS_H
 #define DLAB_GRADE_RUNS_H
 

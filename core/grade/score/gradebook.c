@@ -35,7 +35,7 @@ static const char TO_VERSION_2[] =
 	"UPDATE marks SET who = '/starters-0.2.0' WHERE who = '';"
 	"PRAGMA user_version = 2;";
 
-/* The tables of grade_ledger.h and score_changes.h. ledger_migrate.h enters the older results. */
+/* The tables of grade_ledger.h and score_changes.h. ledger_migrate.c enters the older results. */
 static const char TO_VERSION_3[] =
 	"CREATE TABLE ledger(id TEXT PRIMARY KEY, who TEXT, lab TEXT, recorded REAL, revised REAL, source TEXT, "
 	"seed TEXT, facts TEXT, digest TEXT, problem TEXT, replays TEXT, notes TEXT, results TEXT, marks BLOB);"
@@ -47,7 +47,7 @@ static const char TO_VERSION_3[] =
 	"INSERT INTO facts SELECT 'local', 'migrating', 'true', 0 FROM attempts LIMIT 1;"
 	"PRAGMA user_version = 3;";
 
-/* The runs of grade_runs.h. ledger_migrate.h makes runs of the entries and facts that have none. */
+/* The runs of grade_runs.h. ledger_migrate.c makes runs of the entries and facts that have none. */
 static const char TO_VERSION_4[] =
 	"CREATE TABLE runs(id TEXT PRIMARY KEY, number INTEGER, recorded REAL, author TEXT, command TEXT, inputs TEXT, "
 	"origin TEXT);"

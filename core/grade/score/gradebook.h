@@ -102,7 +102,7 @@ enum note_kind {
 	NOTE_COPY = 4,  /* never shown to the student */
 	NOTE_STATUS = 8, /* for the terminal; deleted when the next grading starts */
 	NOTE_STARTER = 16, /* with NOTE_ATTENTION: the code is an unchanged starter */
-	NOTE_FILE = 32 /* never shown: the hash and the name of a source file (identical_files.h) */
+	NOTE_FILE = 32 /* never shown: the hash and the name of a source file (identical_files.c) */
 };
 int gradebook_put_note(struct gradebook *, const char *who, const char *lab, enum note_kind, const char *text,
 	struct err *);

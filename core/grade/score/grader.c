@@ -8,14 +8,12 @@
 #include "assignments.h"
 #include "box.h"
 #include "files.h"
-#include "lab_build.h"
 #include "lab_tests.h"
 #include "language_table.h"
 #include "locate.h"
 #include "starter_kit.h"
 #include "stranger.h"
-#include "toolchain_probe.h"
-#include "unreliable_results.h"
+#include "toolchain.h"
 
 /* --- unpacking --- */
 

@@ -2,10 +2,9 @@
 #ifndef DLAB_GRADER_H
 #define DLAB_GRADER_H
 
-#include "gradebook.h"
+#include "class.h"
 #include "lab.h"
 #include "look.h"
-#include "submission.h"
 
 /* What stands between a submission and this machine. */
 enum grade_box {
@@ -27,12 +26,12 @@ struct grading {
 	const struct lab *const *labs;  /* borrowed; ended by NULL. With a course, each is an assignment (assignments.h) */
 	uint64_t seed;                  /* from which the tests' seeds are drawn; secret until the grades are known */
 	int64_t seeds;                  /* of each test */
-	json_t *storms;                 /* owned; storm_count.h */
-	int64_t storm_time_s;           /* storm_count.h; 0: no limit */
+	json_t *storms;                 /* owned; storm_count.c */
+	int64_t storm_time_s;           /* storm_count.c; 0: no limit */
 	const json_t *rubric;           /* borrowed; NULL: points as the labs have them */
 	enum grade_box box;
 	const char *image;              /* for BOX_DOCKER; NULL: dlab's own for each language */
-	const char *build_image;        /* in which one submission is built (lab_build.h); NULL: the agent image */
+	const char *build_image;        /* in which one submission is built (lab_build.c); NULL: the agent image */
 	const char *starters;           /* starter_kit.h */
 	const struct references *references;
 	struct student_files files;
@@ -45,5 +44,22 @@ struct grading {
  * gradebook, and the next call tries it again. Returns 1 if that problem is the machine's; -1 only if it cannot be
  * recorded. */
 int grade_submission(const struct grading *, struct gradebook *, const struct submission *, struct err *);
+
+/* --- class_grading.c: grades each submission of a class in a process of its own, so that none can disturb
+ * another --- */
+
+/* Enters shard `part` of `parts` in the gradebook as not yet graded, so that an interruption cannot hide anyone. */
+int class_register(const struct class *, int part, int parts, const struct lab *const *labs, struct gradebook *,
+	struct err *);
+
+typedef void class_grade_callback(void *ctx, const struct class *, const struct handed_in *);
+
+/* `ended` is told each that has ended. Those that the machine could not serve beside others are graded last, one at a
+ * time. -1 and an error when it cannot go on, or is interrupted. */
+int class_grade(struct class *, const struct grading *, int64_t jobs, class_grade_callback *ended, void *ctx,
+	struct err *);
+/* Until class_grade returns, the first SIGINT only stops that function. */
+void class_grading_catch_interrupt(void);
+bool class_grading_interrupted(void);
 
 #endif

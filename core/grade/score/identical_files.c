@@ -1,4 +1,4 @@
-#include "identical_files.h"
+#include "look.h"
 
 #include <fnmatch.h>
 

@@ -1,4 +1,3 @@
-#include "lab_build.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -10,12 +9,10 @@
 #include "docker_command.h"
 #include "docker_image.h"
 #include "files.h"
-#include "identical_files.h"
 #include "lab_tests.h"
-#include "missing_dependency.h"
-#include "resource_shortage.h"
 #include "stranger.h"
 #include "suspension.h"
+#include "toolchain.h"
 
 #define BUILD_LIMIT_S "300"
 enum { LOG_HEAD_BYTES = 256 << 10 };

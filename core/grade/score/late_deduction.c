@@ -1,4 +1,4 @@
-#include "late_deduction.h"
+#include "semester.h"
 
 enum { PERCENT = 100 };
 

@@ -2,7 +2,7 @@
  *
  * The first of these sources that has the attempt counts:
  *
- *     1. --times (a file, or Canvas's API), or else late.days in the rubric (given_times.h)
+ *     1. --times (a file, or Canvas's API), or else late.days in the rubric (given_times.c)
  *     2. Gradescope's metadata, or Blackboard's file names
  *     3. Moodle's grading worksheet, given as the roster
  *
@@ -25,7 +25,7 @@ json_t *lateness_platform_time(const json_t *identity);
 int lateness_resolve(struct semester *, struct err *);
 /* Warns of counted attempts in the named labs whose time is missing or doubtful. */
 void lateness_warn(struct semester *);
-/* The deduction (late_deduction.h) for one member of an attempt; NULL if there is no due date. The term owns it. */
+/* The deduction (late_deduction.c) for one member of an attempt; NULL if there is no due date. The term owns it. */
 json_t *lateness_of(struct semester *, const struct student_lab *, const struct attempt *);
 /* The due date of a student who has not submitted, without their teammates' extensions. Needs a course. */
 struct course_time lateness_own_due(struct semester *, size_t lab, const struct student_lab *);

@@ -2,10 +2,7 @@
 
 #include <stdlib.h>
 
-#include "file_list.h"
-#include "identical_files.h"
 #include "lab_folder.h"
-#include "likeness.h"
 #include "locate.h"
 #include "registry.h"
 #include "workspace.h"

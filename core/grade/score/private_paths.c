@@ -1,14 +1,12 @@
-#include "private_paths.h"
+#include "lab_tests.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "compare.h"
-#include "file_list.h"
 #include "files.h"
 #include "registry.h"
-#include "workspace.h"
 
 enum { FILE_BYTES = 1 << 30 };
 

@@ -1,4 +1,4 @@
-#include "regrades.h"
+#include "decisions.h"
 
 bool item_is_test(const char *item)
 {

@@ -4,11 +4,11 @@
 
 #include "assignments.h"
 #include "costly_asserts.h"
+#include "decisions.h"
 #include "encoding.h"
 #include "files.h"
 #include "format_version.h"
 #include "registry.h"
-#include "regrades.h"
 #include "test_alias.h"
 
 enum { RUBRIC_BYTES = 4 << 20, RUBRIC_FORMAT = 1, PERCENT = 100 };

@@ -15,7 +15,7 @@
  * this percentage of its points, before the late deduction; an object gives it by lab. A violation in a test that
  * "tests" sets to 0 does not count.
  *
- * storms: the runs of each randomized fault test (storm_count.h); an object gives them by lab.
+ * storms: the runs of each randomized fault test (storm_count.c); an object gives them by lab.
  *
  * Apart from that, a rubric changes how grades are shown, never what the gradebook keeps: with another one the same
  * command recomputes the scores. */

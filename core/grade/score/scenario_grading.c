@@ -1,9 +1,9 @@
-#include "scenario_grading.h"
+#include "lab_tests.h"
 
 #include "assignments.h"
 #include "files.h"
+#include "output_folder.h"
 #include "scenario_test.h"
-#include "shared_folder.h"
 
 const char *scenario_grading_path(struct arena *a, const char *folder, const char *lab, const char *test)
 {

@@ -1,6 +1,6 @@
 #include "semester.h"
 
-#include "course_grading.h"
+#include "assignments.h"
 #include "identity.h"
 #include "rubric.h"
 

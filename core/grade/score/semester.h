@@ -1,7 +1,7 @@
 /* semester.h - the students, attempts and scores that follow from the ledger. It is computed anew in each run:
  *
  *     semester_open        the entries, and each lab's rubric
- *     semester_rosters.h   completes the entries from the rosters
+ *     semester_rosters.c   completes the entries from the rosters
  *     semester_attempts.h  groups people into students, and entries into attempts
  *     semester_teams.h     gives a team's work to all of its members
  *     lateness.h           times and extensions
@@ -13,10 +13,39 @@
 #ifndef DLAB_SEMESTER_H
 #define DLAB_SEMESTER_H
 
-#include "late_deduction.h"
+#include "course.h"
 #include "grade_ledger.h"
 #include "person_index.h"
 
+/* --- late_deduction.c: applies an assignment's late policy to one submission, and explains the result.
+ *
+ * Work is on time until the end of the due date's last minute, plus the grace period. After that, each day or hour
+ * that has begun since the due date counts. A day ends at the due date's time of day, also when the
+ * clocks change. */
+
+/* What is known about when a submission was made. */
+struct submission_time {
+	enum { TIME_UNKNOWN, TIME_EXACT, TIME_DAYS_LATE, TIME_SECONDS_LATE, TIME_CANVAS_LATE, TIME_CANVAS_ON_TIME } kind;
+	int64_t value;      /* seconds since 1970 in UTC, or days or seconds after the student's own due date */
+	const char *source; /* of the value: "Gradescope" */
+};
+
+/* What applies to one student only. */
+struct late_terms {
+	const struct course_time *extension; /* or NULL */
+	int64_t accepted_until_s;            /* a cutoff that the platform has moved; or 0 */
+	int64_t slip_days;                   /* still available */
+	const char *waiver;                  /* the reason why nothing is deducted; or NULL */
+};
+
+/* Returns an owned entry for "lateness" (assignments.h), which also has "slip_days" (spent) and "past_cutoff".
+ * The assignment must have a due date. Without a time or a number of days, nothing is deducted. */
+json_t *late_deduction(const struct course *, const struct assignment *, const struct late_terms *,
+	const struct submission_time *);
+/* Whether late work can lose points. */
+bool late_policy_deducts(const struct late_policy *);
+
+/* --- semester.c --- */
 enum { SEMESTER_LABS_MAX = 64 };
 
 struct semester_lab {
@@ -41,11 +70,11 @@ struct attempt {
 	size_t *member, members_n;                /* positions of students, in the order of `people` */
 	struct attempt *next_copy;                /* a ring of the copies that teammates have of it; or NULL */
 	bool current;                             /* it is in this run's download */
-	bool dropped;                             /* a later entry has retried it, or it has no owner (work_owners.h) */
+	bool dropped;                             /* a later entry has retried it, or it has no owner (work_owners.c) */
 	bool borrowed_time;                       /* its time was given for an earlier attempt */
 	bool other_worksheet;                     /* its last entry came with the worksheet of another attempt */
 	bool stale;                               /* the course has other tests now, or: */
-	bool unreliable;                          /* unreliable_results.h */
+	bool unreliable;                          /* unreliable_results.c */
 	struct submission_time submitted;
 	double earned, possible; /* after the safety cap, before lateness, and without regrades */
 };
@@ -72,11 +101,11 @@ struct student_lab {
 
 	int64_t slip_days;                 /* available for this lab */
 	struct attempt *counted, *ungraded; /* each may be NULL */
-	json_t *late;                      /* of the counted attempt (late_deduction.h); or NULL */
+	json_t *late;                      /* of the counted attempt (late_deduction.c); or NULL */
 	const char *problem;               /* why work has no score; NULL if it has one, or is missing */
 	bool scored;
 	double points;
-	const char *hold_codes, *hold_reason; /* why the score is not final (open_holds.h); or NULL */
+	const char *hold_codes, *hold_reason; /* why the score is not final (open_holds.c); or NULL */
 };
 
 struct student {
@@ -101,7 +130,7 @@ struct semester {
 	struct arena arena;
 	json_t *owned; /* every document that the term points to */
 	json_t *entries;
-	json_t *joins; /* student_joins.h */
+	json_t *joins; /* student_joins.c */
 	struct semester_lab lab[SEMESTER_LABS_MAX];
 	size_t labs_n;
 	struct person_index index;

@@ -3,11 +3,10 @@
 #include "assignments.h"
 #include "identity.h"
 #include "lateness.h"
+#include "roster.h"
 #include "semester_teams.h"
-#include "student_joins.h"
-#include "submission_names.h"
+#include "semester_update.h"
 #include "timestamp.h"
-#include "work_owners.h"
 
 static const json_t *fact(const struct attempt *a, const char *key)
 {

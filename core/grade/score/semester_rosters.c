@@ -1,13 +1,13 @@
-#include "semester_rosters.h"
+#include "semester_update.h"
 
 #include <strings.h>
 
-#include "attempts.h"
+#include "download.h"
 #include "identity.h"
 #include "lateness.h"
 #include "moodle_worksheet.h"
-#include "student_joins.h"
-#include "submission_names.h"
+#include "roster.h"
+#include "semester_attempts.h"
 #include "timestamp.h"
 
 /* A row keeps the older values of columns that its file lacks. But a worksheet is complete: an extension that it no

@@ -6,12 +6,11 @@
 #include "adjustments.h"
 #include "decisions.h"
 #include "identity.h"
+#include "lab_tests.h"
 #include "lateness.h"
-#include "regrades.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "timestamp.h"
-#include "unreliable_results.h"
 
 double late_share(const json_t *late)
 {

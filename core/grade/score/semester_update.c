@@ -1,11 +1,8 @@
 #include "semester_update.h"
 
 #include "adjustments.h"
-#include "file_list.h"
-#include "given_times.h"
 #include "lateness.h"
 #include "semester_attempts.h"
-#include "semester_rosters.h"
 #include "semester_scores.h"
 #include "semester_teams.h"
 

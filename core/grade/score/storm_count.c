@@ -1,4 +1,4 @@
-#include "storm_count.h"
+#include "lab_tests.h"
 
 #include <stdio.h>
 #include <stdlib.h>

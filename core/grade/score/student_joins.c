@@ -1,4 +1,4 @@
-#include "student_joins.h"
+#include "semester_attempts.h"
 
 #include <strings.h>
 

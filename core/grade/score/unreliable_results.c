@@ -1,4 +1,4 @@
-#include "unreliable_results.h"
+#include "lab_tests.h"
 
 #include <stdlib.h>
 

@@ -1,6 +1,5 @@
-#include "unseen_attempts.h"
+#include "semester_attempts.h"
 
-#include "file_list.h"
 #include "identity.h"
 #include "lateness.h"
 #include "platform.h"
@@ -64,7 +63,7 @@ const json_t *unseen_attempt_that_could_count(struct semester *t, const struct s
 	json_t *all = semester_own(t, json_array());
 	const json_t *latest = NULL, *listed;
 	json_array_extend(all, json_get(s->roster_row, ROSTER_CANVAS_ATTEMPTS));
-	json_array_remove(all, 0); /* the check of a push compares Canvas's current attempt (push_doubts.h) */
+	json_array_remove(all, 0); /* the check of a push compares Canvas's current attempt (push_doubts.c) */
 	for (size_t i = 0; i < s->attempts_n; i++)
 		json_array_extend(all, json_get(s->attempt[i]->identity, "history"));
 	for (size_t i = 0; (listed = json_array_get(all, i)); i++)

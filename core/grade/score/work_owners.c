@@ -1,10 +1,9 @@
-#include "work_owners.h"
+#include "semester_update.h"
 
 #include "identity.h"
 #include "lateness.h"
 #include "person_name.h"
 #include "semester_attempts.h"
-#include "semester_rosters.h"
 #include "semester_teams.h"
 
 /* Marks a row of Moodle's worksheet in which an earlier group was restored. */

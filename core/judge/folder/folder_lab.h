@@ -60,4 +60,10 @@ int server_lab_read(struct folder_lab *, const struct lab_section *, struct err 
 /* The path without "./" and a final slash; NULL if students must not get it. */
 const char *student_path(struct arena *, const char *path);
 
+/* --- isolated_requests.c: states the situation (situation.h) of each partition in a test of a real server. A partition
+ * shows a stale read or a lost write only if a client asks the nodes that it has cut off --- */
+
+/* Call it once the run is over. */
+void isolated_requests_state(struct play *);
+
 #endif

@@ -2,12 +2,12 @@
  * program. A node must pass all parts, so a part is checked whenever the run has the settings of one of its tests. */
 #include "calls.h"
 #include "folder_lab.h"
-#include "grader_run.h"
+#include "grader_program.h"
 #include "kit.h"
+#include "lab_file.h"
 #include "model_bounds.h"
 #include "named_workloads.h"
 #include "query.h"
-#include "schedule_syntax.h"
 
 #define SCHEDULED_FAULTS (FAULT_BIT(FAULT_CUT) | FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_DUPLICATE) | \
 	FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE))

@@ -1,8 +1,7 @@
 /* folder_part.c - a part of lab.txt as a struct part: it combines a workload with its checkers. */
 #include "folder_lab.h"
 
-#include "grader_run.h"
-#include "isolated_requests.h"
+#include "grader_program.h"
 #include "kit.h"
 #include "named_workloads.h"
 

@@ -1,8 +1,6 @@
-#include "grader_finding.h"
+#include "grader_program.h"
 
 #include "claims.h"
-#include "folder_lab.h"
-#include "grader_session.h"
 #include "kit.h"
 #include "text.h"
 

@@ -1,4 +1,4 @@
-#include "grader_history.h"
+#include "grader_program.h"
 
 #include "calls.h"
 #include "canon.h"

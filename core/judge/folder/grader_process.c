@@ -1,4 +1,4 @@
-#include "grader_process.h"
+#include "grader_program.h"
 
 #include <errno.h>
 #include <poll.h>

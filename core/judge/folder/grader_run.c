@@ -1,14 +1,10 @@
-#include "grader_run.h"
+#include "grader_program.h"
 
-#include "folder_lab.h"
-#include "grader_finding.h"
-#include "grader_history.h"
-#include "grader_session.h"
 #include "kit.h"
+#include "lab_file.h"
 #include "lab_folder.h"
 #include "play.h"
 #include "query.h"
-#include "request_table.h"
 
 enum {
 	PROTOCOL = 1,

@@ -1,8 +1,7 @@
-#include "grader_session.h"
+#include "grader_program.h"
 
 #include <unistd.h>
 
-#include "grader_process.h"
 #include "lab_folder.h"
 #include "play.h"
 

@@ -1,4 +1,4 @@
-#include "isolated_requests.h"
+#include "folder_lab.h"
 
 #include "kit.h"
 #include "play.h"

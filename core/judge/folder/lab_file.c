@@ -5,11 +5,9 @@
 #include "calls.h"
 #include "claims.h"
 #include "folder_lab.h"
+#include "lab_file.h"
 #include "lab_folder.h"
-#include "lab_test_settings.h"
 #include "named_workloads.h"
-#include "request_meaning.h"
-#include "request_table.h"
 #include "scenario_syntax.h"
 #include "txn_model.h"
 

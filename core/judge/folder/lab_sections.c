@@ -1,4 +1,4 @@
-#include "lab_sections.h"
+#include "lab_file.h"
 
 #include <ctype.h>
 

@@ -1,7 +1,6 @@
-#include "lab_test_settings.h"
+#include "lab_file.h"
 
 #include "scenario_syntax.h"
-#include "schedule_syntax.h"
 
 enum {
 	USUAL_NODES = 3, USUAL_CLIENTS = 4, USUAL_RATE = 40, STORM_MS = 1500,

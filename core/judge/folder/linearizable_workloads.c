@@ -1,4 +1,4 @@
-#include "linearizable_workloads.h"
+#include "named_workloads.h"
 
 #include "kit.h"
 #include "play.h"

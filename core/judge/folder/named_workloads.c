@@ -7,7 +7,6 @@
 #include "folder_lab.h"
 #include "kafka_clients.h"
 #include "kit.h"
-#include "linearizable_workloads.h"
 #include "query.h"
 #include "set_workload.h"
 #include "txn_workload.h"

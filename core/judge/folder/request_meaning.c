@@ -1,4 +1,4 @@
-#include "request_meaning.h"
+#include "lab_file.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "request_table.h"
+#include "lab_file.h"
 
 #include <ctype.h>
 

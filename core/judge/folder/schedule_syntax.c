@@ -1,4 +1,4 @@
-#include "schedule_syntax.h"
+#include "lab_file.h"
 
 #include "fault_clause.h"
 #include "scenario_syntax.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "folder_lab.h"
-#include "lab_sections.h"
+#include "lab_file.h"
 #include "registry.h"
 #include "scenario_syntax.h"
 #include "server_node.h"

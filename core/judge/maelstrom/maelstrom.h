@@ -2,7 +2,6 @@
 #ifndef DLAB_MAELSTROM_H
 #define DLAB_MAELSTROM_H
 
-#include "lab.h"
 #include "run.h"
 
 enum { MAELSTROM_CLIENTS_MAX = 128, MAELSTROM_WORKLOADS = 10 };
@@ -42,7 +41,7 @@ struct maelstrom_test {
 	struct test test;
 	struct lab lab;
 	struct maelstrom_options options;
-	json_t *settings;    /* owned (maelstrom_settings.h) */
+	json_t *settings;    /* owned (maelstrom_settings.c) */
 	char *settings_text; /* owned */
 };
 
@@ -56,5 +55,15 @@ bool maelstrom_is_operation(const struct op *);
 const struct maelstrom_options *maelstrom_options_of(const struct play *);
 /* The body of a `topology` request for this cluster, in the run's arena. */
 struct slice topology_request(struct play *, const char *topology);
+
+/* --- maelstrom_settings.c: the options of `maelstrom test` that shape the run, as they were typed.
+ *
+ * Settings are a JSON object from an option's long name to its value, a string: {"workload":"echo","rate":"10"}.
+ * The command line produces them and the run file stores them, so both are checked by the same code. */
+
+/* Fills in the options, with Maelstrom's defaults. They borrow from the settings. 0, or -1 and an error. */
+int maelstrom_settings_read(const json_t *settings, struct maelstrom_options *, struct err *);
+/* "dlab maelstrom test -w echo --bin NODE --rate 10", for settings that could be read. */
+void maelstrom_settings_print(struct buf *, const json_t *settings, const char *bin);
 
 #endif

@@ -1,4 +1,4 @@
-#include "maelstrom_settings.h"
+#include "maelstrom.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include "diagnosis.h"
 #include "field.h"
 #include "kit.h"
-#include "maelstrom_settings.h"
+#include "maelstrom.h"
 #include "play.h"
 #include "query.h"
 #include "txn_workload.h"

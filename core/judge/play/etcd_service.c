@@ -1,7 +1,6 @@
 #include "etcd_service.h"
 
 #include "etcd_cluster.h"
-#include "etcd_gateway.h"
 #include "etcd_model.h"
 #include "field.h"
 #include "play.h"

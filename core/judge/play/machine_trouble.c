@@ -6,7 +6,6 @@
 #include "kit.h"
 #include "no_verdict.h"
 #include "phase_log.h"
-#include "run_time.h"
 #include "sleep_watch.h"
 
 enum { DELAYED_LIMIT_FACTOR = 4 /* of the real-time limit: a run ends then, however busy the machine is */ };

@@ -116,7 +116,7 @@ struct result {
 	json_t *phase_log;      /* owned; phase_log.h; or NULL */
 	json_t *exploration;    /* owned; of a run with a schedule (schedule_run.h); or NULL */
 	json_t *figures;        /* owned; of a point of `dlab bench` (bench.h); or NULL */
-	json_t *starts;         /* owned; how the nodes started (start_report.h); or NULL */
+	json_t *starts;         /* owned; how the nodes started (start_report.c); or NULL */
 	json_t *profile;        /* owned; where the time went (profile.h); or NULL */
 	uint64_t events_n, messages_n;
 	uint32_t ordinals;      /* how many operations and faults can be left out, with those that were */

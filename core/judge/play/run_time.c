@@ -1,8 +1,6 @@
-#include "run_time.h"
+#include "machine_trouble.h"
 
 #include <unistd.h>
-
-#include "proc_tree.h"
 
 enum { FIRST_SAMPLE_MS = 1000, SAMPLE_EVERY_MS = 250 };
 

@@ -5,9 +5,9 @@
 
 #include "calls.h"
 #include "missing_node.h"
+#include "needs.h"
 #include "phase.h"
 #include "play.h"
-#include "test_row.h"
 
 enum { TOKENS = 6, HOLD_MS = 600000 };
 

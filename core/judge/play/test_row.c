@@ -1,7 +1,6 @@
-#include "test_row.h"
+#include "needs.h"
 
 #include "kit.h"
-#include "phase.h"
 #include "play.h"
 
 /* Some parts read `script` in their `begin`, as a setting in a notation of their own. */

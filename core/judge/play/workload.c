@@ -13,7 +13,7 @@
 #include "explored_run.h"
 #include "play.h"
 #include "pollers.h"
-#include "short_workload.h"
+#include "schedule_run.h"
 #include "storm_clock.h"
 #include "weather.h"
 
@@ -35,7 +35,7 @@ struct workload_run {
 	struct workload plan;
 	struct play *play;
 	int64_t begin_ns, end_ns;
-	bool is_short;   /* its times come from short_workload.h */
+	bool is_short;   /* its times come from short_workload.c */
 	int64_t begun;   /* operations so far */
 	int active;      /* operations under way */
 	int sleeping;    /* workers that will ask again */

@@ -1,7 +1,6 @@
 #include "byzantine.h"
 
 #include "message_mutator.h"
-#include "round_partitions.h"
 #include "traitor.h"
 
 enum { STREAM_BYZANTINE = 57, REQUEST_DELAY_MS = 400 };

@@ -5,7 +5,7 @@
  * .treason.mutations  dlab alters some messages of .treason.traitors nodes, and signs them with their own keys (Winter
  *                     et al., "Randomized Testing of Byzantine Fault Tolerant Algorithms", OOPSLA 2023).
  *
- * Both also partition the network differently in each round (round_partitions.h). Generation stops after the
+ * Both also partition the network differently in each round (round_partitions.c). Generation stops after the
  * workload's `ms`, if it has any. Each partition and each mutation is a fault that shrink can leave out. */
 #ifndef DLAB_BYZANTINE_H
 #define DLAB_BYZANTINE_H

@@ -1,4 +1,4 @@
-#include "fault_points.h"
+#include "schedule_run.h"
 
 #include <stdio.h>
 

@@ -1,12 +1,10 @@
 /* held_messages.c - holds single messages, drawn by type, while the messages around them arrive on time.
  *
- * Half are held for a random time. The others are released at a transition of their receiver (transitions.h), so they
+ * Half are held for a random time. The others are released at a transition of their receiver (transitions.c), so they
  * reach a node that has moved on. No message is duplicated. */
 #include "message_fault.h"
-#include "message_model.h"
 #include "strategy.h"
-#include "transitions.h"
-#include "type_sampler.h"
+#include "strategy_parts.h"
 
 enum { STREAM_HELD = 70, HOLDS_MOST = 40, HOLD_DOUBLINGS = 7, HOLD_LEAST_MS = 4 };
 

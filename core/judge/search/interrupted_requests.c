@@ -3,7 +3,7 @@
  * The request then stays half done, on the node and on those that it still reaches, for about as long as the others
  * need to replace it. Half of these nodes also restart meanwhile. */
 #include "strategy.h"
-#include "type_sampler.h"
+#include "strategy_parts.h"
 
 enum { STREAM_INTERRUPTED = 74, REST_MS = 500, CUT_LEAST_MS = 20, CUT_MOST_MS = 700 };
 

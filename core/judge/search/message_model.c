@@ -1,4 +1,4 @@
-#include "message_model.h"
+#include "strategy_parts.h"
 
 #include "message_fault.h"
 

@@ -1,4 +1,4 @@
-#include "mutation.h"
+#include "message_mutator.h"
 
 #include <stdio.h>
 

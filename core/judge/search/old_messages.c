@@ -1,4 +1,4 @@
-/* old_messages.c - delivers old messages again at a transition of their receiver (transitions.h).
+/* old_messages.c - delivers old messages again at a transition of their receiver (transitions.c).
  *
  * A node that checks no term, view or nonce takes them for current ones. There are two ways:
  *   - messages of a few types that were sent to the node are delivered again immediately;
@@ -7,9 +7,8 @@
  * Each time, one message comes from every sender of that type, so old votes can form a quorum. A message that was
  * duplicated before is left alone. */
 #include "message_fault.h"
-#include "message_model.h"
 #include "strategy.h"
-#include "transitions.h"
+#include "strategy_parts.h"
 
 enum {
 	STREAM_OLD = 71,

@@ -4,7 +4,7 @@
  * again soon, once they have acted on what they recovered. If the test has KILL_THEN_POWER_LOSS, the second crash is a
  * power loss, which removes what the first one left unsynced. */
 #include "strategy.h"
-#include "type_sampler.h"
+#include "strategy_parts.h"
 
 enum { STREAM_RESTARTS = 73, CRASHES_MOST = 3, DOWN_MOST_MS = 3, SECOND_CRASH_SENDS = 8 };
 

@@ -1,6 +1,4 @@
-#include "round_partitions.h"
-
-#include "byzantine_mark.h"
+#include "message_mutator.h"
 
 struct round_partitions {
 	struct play *play;

@@ -2,10 +2,8 @@
 
 #include <stdlib.h>
 
-#include "fault_points.h"
 #include "message_fault.h"
-#include "message_model.h"
-#include "short_workload.h"
+#include "strategy_parts.h"
 
 enum { QUICK_MS = 2 }; /* until a `restart`, and until a duplicate that may not be late */
 

@@ -1,4 +1,4 @@
-#include "short_workload.h"
+#include "schedule_run.h"
 
 enum {
 	CLIENTS_MOST = 4, CONCURRENT_MOST = 3,

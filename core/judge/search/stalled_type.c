@@ -2,8 +2,8 @@
  *
  * Holding one message does not outlast a retry. This stops one phase of a protocol for seconds while the phases before
  * it work, so the code that gives up on that phase runs. */
-#include "message_model.h"
 #include "strategy.h"
+#include "strategy_parts.h"
 
 enum { STREAM_STALLED = 72, OUTAGE_LEAST_MS = 200 };
 

@@ -1,4 +1,4 @@
-#include "transitions.h"
+#include "strategy_parts.h"
 
 #include "canon.h"
 #include "field.h"

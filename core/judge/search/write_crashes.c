@@ -3,9 +3,8 @@
  * No link is cut, so earlier messages reach the new incarnation. For a third of the crashes, the node first gets the
  * message undisturbed, and crashes over a late copy. The fabric must support FAULT_WRITECRASH. */
 #include "message_fault.h"
-#include "message_model.h"
 #include "strategy.h"
-#include "type_sampler.h"
+#include "strategy_parts.h"
 
 enum {
 	STREAM_WRITE_CRASHES = 76,

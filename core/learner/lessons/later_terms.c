@@ -1,4 +1,4 @@
-#include "later_terms.h"
+#include "lesson_view.h"
 
 #include <ctype.h>
 

@@ -40,4 +40,12 @@ int lesson_for_terminal(const struct lab *, const struct lesson_view *, struct b
 /* Appends a question of a part and its answer, as Markdown. `part` is from the source. False if it has no answer. */
 bool lesson_answer(struct slice part, enum lesson_question, struct buf *);
 
+/* --- later_terms.c: keeps the ideas of a lesson's later parts out of the advice for an earlier one.
+ *
+ * An idea is an entry of the lesson's "Key terms". It belongs to the first part that mentions it. */
+
+/* Appends those of the causes (advice.h) that ask about no term from after the test's part.
+ * Without a lesson, it appends them all. */
+void later_terms_filter(const struct lab *, const struct test *, const char *causes, struct buf *);
+
 #endif

@@ -2,7 +2,7 @@
 #ifndef DLAB_MANUAL_H
 #define DLAB_MANUAL_H
 
-#include "base.h"
+#include "language.h"
 
 /* `dlab help`, `dlab guide`, the site and the README have the same groups. */
 struct manual_group {
@@ -48,5 +48,39 @@ int manual_read(const char *topic, struct buf *, struct err *);
 /* A terminal cannot follow links. Adds `dlab guide TOPIC` after each link to a page that its text does not name. */
 void manual_name_links(struct buf *markdown);
 const struct manual_group *manual_group_of(const char *topic);
+
+/* --- sdk_reference.c: adapts the manual's page about the SDK to a language and to a workspace's copy of the SDK --- */
+/* Appends the page without what is about other languages: their labelled rows (translations.c), and the list items
+ * that begin with their names, as in "- **Go, Java.** ...". With a NULL language, it appends the whole page. */
+void sdk_reference_filter(struct slice page, const struct language *, struct buf *out);
+
+/* Appends a paragraph to Markdown if it calls SDK functions that the current workspace's copy lacks. */
+void sdk_reference_note_missing(const struct language *, struct buf *markdown);
+
+/* Appends the manual's page, adapted in both ways. */
+int sdk_reference_read(const struct language *, struct buf *markdown, struct err *);
+
+/* --- section_index.c: a full-text index of sections, in memory. SQLite's FTS5 stems the words and ranks them by
+ * BM25 --- */
+
+/* The strings are plain text, and borrowed for one call. */
+struct indexed_section {
+	const char *command; /* shows the section */
+	const char *parents; /* the headings above its own */
+	const char *heading;
+	const char *text; /* in a result: an excerpt */
+	double weight;    /* multiplies its score */
+};
+
+struct section_index;
+
+/* An error in these two is reported by section_index_search. */
+struct section_index *section_index_open(void);
+void section_index_add(struct section_index *, const struct indexed_section *);
+/* Calls `found` for the best sections, best first. The query is words between spaces, and has no operators. Returns
+ * 1 if a section has all its words, 0 if none has, or -1 and an error. One query per index. */
+int section_index_search(struct section_index *, const char *query,
+	void (*found)(void *ctx, const struct indexed_section *), void *ctx, struct err *);
+void section_index_close(struct section_index *);
 
 #endif

@@ -1,12 +1,12 @@
-#include "sdk_reference.h"
+#include "manual.h"
 
 #include <stdlib.h>
 
 #include "compare.h"
 #include "files.h"
 #include "guide.h"
+#include "lesson_language.h"
 #include "sdk_version.h"
-#include "translations.h"
 #include "workspace.h"
 
 enum { SDK_FILE_MAX = 1 << 20 };

@@ -1,4 +1,4 @@
-#include "section_index.h"
+#include "manual.h"
 
 #include <sqlite3.h>
 #include <stdlib.h>

@@ -9,8 +9,6 @@
 #include <unistd.h>
 
 #include "locked_folder.h"
-#include "progress_backup.h"
-#include "progress_migrate.h"
 
 enum { VERSION = 1, BUSY_MS = 20000 };
 

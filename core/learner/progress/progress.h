@@ -12,8 +12,9 @@
 #ifndef DLAB_PROGRESS_H
 #define DLAB_PROGRESS_H
 
-#include "arena.h"
-#include "base.h"
+#include <sqlite3.h>
+#include <stdbool.h>
+
 #include "lab.h"
 
 struct progress;
@@ -72,5 +73,23 @@ int progress_find(struct progress *, const char *lab, const char *test, struct a
 	struct err *);
 /* All rows by lab and test, in the arena (NULL when there are none); how many, or -1 and an error. */
 int progress_list(struct progress *, struct arena *, struct progress_row **, struct err *);
+
+/* --- progress_backup.c: a good copy of progress.db. The caller holds the lock on the file's folder --- */
+enum { PROGRESS_APPLICATION_ID = 0x646c7067 };
+
+/* Copies the file, if it is intact. After a failure, the previous copy stays. */
+void progress_backup_save(const char *path);
+/* Sets a damaged file aside, restores the copy, and says so on stderr. A missing file means that the learner is
+ * starting over. Returns whether the file and its copy both exist. */
+bool progress_backup_recover(const char *path);
+
+/* --- progress_migrate.c: brings a progress file from dlab 0.1.0 or 0.2.0 up to date.
+ *
+ * Results of renamed tests are copied to their current names. Points earned under the weights of 0.1.0 go into the
+ * table `carried`, as a lower bound on each lab's score. Nothing is removed, so older releases can still use the file
+ * and its version stays 1. */
+
+/* Call it in a transaction, if the table `carried` is missing. `root` is the workspace. Returns an SQLite code. */
+int progress_migrate(sqlite3 *, const char *root);
 
 #endif

@@ -1,4 +1,4 @@
-#include "progress_backup.h"
+#include "progress.h"
 
 #include <sqlite3.h>
 #include <stdio.h>

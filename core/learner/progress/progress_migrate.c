@@ -1,4 +1,4 @@
-#include "progress_migrate.h"
+#include "progress.h"
 
 #include <stdlib.h>
 

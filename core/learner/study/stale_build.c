@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "build_warnings.h"
 #include "changes.h"
 #include "compare.h"
 #include "file_list.h"

@@ -120,7 +120,7 @@ bool study_tick(struct study *);
 int study_wait_ms(const struct study *);
 /* Whether a round is due, or its process is running. */
 bool study_is_busy(const struct study *);
-/* The file and line of the round's first compile error, or the first of its verdict's places (verdict_places.h), which
+/* The file and line of the round's first compile error, or the first of its verdict's places (verdict_places.c), which
  * study_edit rotates. The file is owned by the caller; NULL if there is none. */
 char *study_find_mistake(const struct study *, int *line);
 

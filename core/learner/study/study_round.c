@@ -1,13 +1,12 @@
 /* study_round.c - runs the steps of a round, in `dlab test` processes. */
 #include <stdlib.h>
 
-#include "build_messages.h"
+#include "code_findings.h"
 #include "exit_status.h"
 #include "compare.h"
 #include "lab_files.h"
 #include "study.h"
 #include "lesson_language.h"
-#include "verdict_places.h"
 #include "verdict_text.h"
 
 enum {

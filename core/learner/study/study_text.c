@@ -5,8 +5,8 @@
 #include "compare.h"
 #include "course_view.h"
 #include "text.h"
+#include "verdict_layout.h"
 #include "verdict_text.h"
-#include "wrap.h"
 
 enum {
 	BAR_W = 10, NARROW_W = 56, DETAILS_MAX = 1 << 15, SLOW_S = 2,

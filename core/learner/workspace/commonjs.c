@@ -1,10 +1,9 @@
-#include "commonjs.h"
+#include "language.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "files.h"
-#include "json.h"
 
 enum { SOURCE_BYTES_MAX = 1 << 20 };
 

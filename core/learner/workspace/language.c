@@ -5,12 +5,10 @@
 
 #include "cargo_workspace.h"
 #include "catalogue.h"
-#include "commonjs.h"
 #include "course_view.h"
 #include "files.h"
 #include "java_flat.h"
 #include "lesson_language.h"
-#include "starter.h"
 
 enum { REMARKS_MAX = 1 << 16, SNIPPETS_MAX = 1 << 20 };
 

@@ -2,7 +2,6 @@
 #ifndef DLAB_LANGUAGE_H
 #define DLAB_LANGUAGE_H
 
-#include "json.h"
 #include "lab.h"
 #include "language_table.h"
 
@@ -25,5 +24,33 @@ int starter_make(const char *home, const struct language *, const struct lab *, 
 /* Of the files in a folder the one that is started: named as the lab, or main, or the only one of its language. Owned
  * by the caller; NULL: none. */
 char *starter_file(const char *folder, const struct language *, const char *lab);
+
+/* --- starter.c: what a learner begins with, made from the lab's table of calls: a node that starts, and answers each
+ * request with the right keys and nothing in them.
+ *
+ * A lab says more in stages/NN/LAB/start.txt, for all languages: paragraphs for the head of the file and, behind
+ * "TYPE: ", for the handler of that request. The paragraph "[no validation]" leaves it to the learner to check the
+ * fields of requests. The section "In the starter" of its snippets.md has code that the learner is given. */
+
+struct starter {
+	const struct lab *lab;
+	const char *language;  /* its folder under core/sdk/ */
+	const char *template;  /* the file beside its SDK */
+	const char *home;      /* dlab's own files */
+	struct slice remarks;  /* start.txt, or nothing */
+	const char *snippets;  /* snippets.md, or "" */
+	bool challenge;        /* leaves out the advice in start.txt */
+};
+
+/* Adds the text of the file. */
+int starter_write(const struct starter *, struct buf *, struct err *);
+
+/* --- commonjs.c: JavaScript workspaces that use CommonJS. The SDK and the starters are ES modules, and are converted
+ * as they are copied into such a workspace --- */
+
+/* By its package.json, or else by its copy of the SDK. False if it has neither. */
+bool commonjs_is_used(const char *root);
+/* Rewrites one of dlab's own files. It knows only their forms of `import` and `export`. */
+int commonjs_convert(const char *path, struct err *);
 
 #endif

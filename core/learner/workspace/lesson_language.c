@@ -9,7 +9,6 @@
 #include "catalogue.h"
 #include "compare.h"
 #include "files.h"
-#include "translations.h"
 #include "workspace.h"
 
 enum { TRANSLATIONS_MAX = 1 << 20 };

@@ -1,5 +1,5 @@
 /* starter.c - fills core/sdk/LANGUAGE/start.*.in with the calls of a lab. */
-#include "starter.h"
+#include "language.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -7,8 +7,8 @@
 #include "calls.h"
 #include "compare.h"
 #include "files.h"
+#include "lesson_language.h"
 #include "template.h"
-#include "translations.h"
 
 enum { TEMPLATE_MAX = 1 << 16, COLUMNS = 4 };
 #define NO_VALIDATION "[no validation]"

@@ -1,4 +1,4 @@
-#include "translations.h"
+#include "lesson_language.h"
 
 #include <stdlib.h>
 

@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include "cargo_workspace.h"
-#include "commonjs.h"
 #include "files.h"
 #include "java_flat.h"
+#include "language.h"
 #include "locked_folder.h"
 #include "sdk_version.h"
 #include "server_lab.h"

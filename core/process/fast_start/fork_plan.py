@@ -1,4 +1,4 @@
-"""Reads a Python program without running it, and writes the plan that a server of snapshot_server.h follows.
+"""Reads a Python program without running it, and writes the plan that a server of snapshot_server.c follows.
 
 dlab runs `python3 [FLAGS] -c THIS MODE SCRIPT`, where MODE is "lockstep" or "vtime". The plan is the line "plan", a
 line with the standard modules to load in advance, and the program's compiled files in marshal format. There is no

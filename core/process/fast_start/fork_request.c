@@ -1,4 +1,4 @@
-#include "fork_request.h"
+#include "fork_server.h"
 
 #include <poll.h>
 #include <stdlib.h>

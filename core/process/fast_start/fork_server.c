@@ -7,10 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "fork_request.h"
 #include "guard.h"
 #include "python_command.h"
-#include "snapshot_server.h"
 #include "workspace.h"
 
 enum { RUNS_PER_HASH_SEEDS = 256 }; /* consecutive run seeds that share their hash seeds, and so their servers */

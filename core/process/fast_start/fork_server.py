@@ -7,7 +7,7 @@ dlab is the node's parent. A server that cannot match a cold start exits, and dl
 None of the program's code runs in the server. The first node reports what it imports; the server then loads the
 standard modules among them and compiles the others.
 
-If stdout is the socket, this is a server of snapshot_server.h. It gets a plan (fork_plan.py) instead of a report, and
+If stdout is the socket, this is a server of snapshot_server.c. It gets a plan (fork_plan.py) instead of a report, and
 dlab freezes it inside its first fork. It never sees a request: each copy reads its own.
 """
 import sys

@@ -1,4 +1,4 @@
-#include "host_command.h"
+#include "runtime_pool.h"
 
 #include <stdlib.h>
 

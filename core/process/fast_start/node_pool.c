@@ -7,10 +7,7 @@
 #include <unistd.h>
 
 #include "../preload/checkpoint_protocol.h"
-#include "fork_request.h"
 #include "fork_server.h"
-#include "plain_program.h"
-#include "pooled_process.h"
 #include "preload_library.h"
 #include "checkpoint_library.h" /* made from core/preload/checkpoint*.c */
 

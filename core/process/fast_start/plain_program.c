@@ -1,4 +1,4 @@
-#include "plain_program.h"
+#include "node_pool.h"
 
 #include <elf.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "pooled_process.h"
+#include "node_pool.h"
 
 #include <fcntl.h>
 #include <poll.h>

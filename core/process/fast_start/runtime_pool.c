@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "../preload/clock_protocol.h"
-#include "fork_request.h"
-#include "pooled_process.h"
+#include "fork_server.h"
+#include "node_pool.h"
 #include "stranger.h"
 #include "workspace.h"
 

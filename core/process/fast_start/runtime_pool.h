@@ -1,6 +1,6 @@
 /* runtime_pool.h - reuses a language runtime that is slow to start, such as a JVM, for one incarnation after another.
  *
- * Instead of the node's command, dlab starts a host (host_command.h): a program for the same runtime that loads the
+ * Instead of the node's command, dlab starts a host (host_command.c): a program for the same runtime that loads the
  * node's program with fresh state for each incarnation. It is one node at a time, and uses the node's three pipes:
  *
  *   to the host    a decimal number N, a newline, and N bytes: the node's own environment variables, each as NAME=VALUE
@@ -18,6 +18,8 @@
  * has that node's sandbox or user. start_plan.c says which runs may have one. */
 #ifndef DLAB_RUNTIME_POOL_H
 #define DLAB_RUNTIME_POOL_H
+
+#include <stdbool.h>
 
 #include "child.h"
 
@@ -56,5 +58,15 @@ bool runtime_pool_program_ended(const struct runtime_pool *);
 
 /* As node_pool_cpu_ns. */
 int64_t runtime_pool_cpu_ns(const struct runtime_pool *);
+
+/* --- host_command.c: finds the host (runtime_pool.h) that can stand in for a node's command --- */
+/* The files of the JavaScript host, below dlab's home. */
+#define NODE_HOST_FOLDER "/core/sdk/node_host"
+
+/* argv[0] is an absolute path. `node_host` is where the node sees NODE_HOST_FOLDER; NULL: where it is.
+ * The result is owned by the caller (command_free); NULL if there is no such host. */
+char **host_command(char *const *argv, const char *cwd, const char *node_host);
+/* Whether the path is that of a JavaScript or TypeScript file. */
+bool is_node_script(const char *path);
 
 #endif

@@ -1,4 +1,4 @@
-#include "snapshot_server.h"
+#include "fork_server.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -8,9 +8,7 @@
 #include <unistd.h>
 
 #include "fork_plan_source.h" /* made from fork_plan.py */
-#include "fork_request.h"
 #include "guard.h"
-#include "proc_tree.h"
 #include "rough_clock.h"
 #include "snapshot.h"
 

@@ -6,7 +6,7 @@
 
 enum start_method {
 	START_COLD,       /* a new process runs the command */
-	START_SNAPSHOT,   /* snapshot_server.h */
+	START_SNAPSHOT,   /* snapshot_server.c */
 	START_FORK,       /* fork_server.h */
 	START_CHECKPOINT, /* node_pool.h */
 	START_HOST,       /* runtime_pool.h */

@@ -1,10 +1,10 @@
-#include "address_lines.h"
+#include "source_lines.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "compare.h"
-#include "isolated_tool.h"
+#include "rebuild.h"
 #include "workspace.h"
 
 enum { ADDRESSES_MAX = 4000, OUTPUT_MAX = 8 << 20 };

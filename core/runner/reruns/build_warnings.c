@@ -1,4 +1,3 @@
-#include "build_warnings.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -6,12 +5,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "build_messages.h"
 #include "code_findings.h"
 #include "compare.h"
 #include "explanation.h"
 #include "files.h"
-#include "isolated_tool.h"
 #include "launcher.h"
 #include "program_kind.h"
 #include "rebuild.h"
@@ -27,7 +24,7 @@ struct saved_locale {
 	char *value[ARRAY_LEN(locale_variables)]; /* owned; NULL: unset */
 };
 
-/* build_messages.h reads only English, so the programs that start from now on must not translate their messages. They
+/* build_messages.c reads only English, so the programs that start from now on must not translate their messages. They
  * keep their character set, which javac needs for file names. */
 static struct saved_locale stop_translations(void)
 {

@@ -1,4 +1,4 @@
-#include "handler_lines.h"
+#include "source_lines.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "isolated_tool.h"
+#include "rebuild.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +7,6 @@
 #include "box.h"
 #include "stranger.h"
 #include "subprocess.h"
-#include "workspace.h"
 
 static int run_plainly(const char *folder, char *const *argv, char *const *env, int out)
 {

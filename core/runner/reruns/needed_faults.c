@@ -9,7 +9,7 @@
 #include "phase.h"
 #include "server_node.h"
 #include "shrink.h"
-#include "store_amend.h"
+#include "store_meta.h"
 
 enum {
 	RERUNS_MAX = 40, EVENTS_BUDGET = 120000, /* of all reruns together */

@@ -3,8 +3,6 @@
 #include <stdlib.h>
 
 #include "files.h"
-#include "isolated_tool.h"
-#include "workspace.h"
 
 enum { SCRIPT_MAX = 1 << 16, OUTPUT_MAX = 15 << 20 };
 

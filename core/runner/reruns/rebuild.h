@@ -5,6 +5,7 @@
 #define DLAB_REBUILD_H
 
 #include "run.h"
+#include "workspace.h"
 
 /* The lab's entry in dlab.json, if it has a build command and the run started its "run" command on this machine.
  * Owned by the caller; otherwise NULL. */
@@ -17,5 +18,22 @@ bool rebuild_with_sanitizers(const struct run_spec *, const json_t *entry, struc
 bool rebuild_for_warnings(const struct run_spec *, const json_t *entry, struct buf *messages);
 /* The same for C with -Wconversion. */
 bool rebuild_for_conversions(const struct run_spec *, const json_t *entry, struct buf *messages);
+
+/* --- isolated_tool.c: runs a tool on a learner's files, with the isolation that the run's nodes have --- */
+/* Runs it in the nodes' folder, which an isolated tool cannot change. Appends at most `limit` bytes of its stdout and
+ * stderr. True if it succeeded, and wrote no more than that. */
+bool isolated_tool_run(const struct run_spec *, char *const *argv, size_t limit, struct buf *output);
+
+/* --- build_warnings.c: the warnings of a lab's build, for the verdict of a failure (code_findings.h).
+ *
+ * A build that has nothing to do prints none. So the messages of the last real build are kept in .dlab/builds/LAB, with
+ * the modification time of what it made. If the learner has built since, the lab is built again in a copy. */
+
+/* As workspace_build, and keeps the messages. They are printed when the build has ended. */
+int build_and_keep_warnings(const struct workspace *, const char *lab, run_command *, struct err *);
+/* Fills the cache of `go vet`, whose first run analyzes the standard library. */
+void build_warnings_prepare(const char *package_folder, run_command *);
+/* Adds the first few to a failure's explanation. For Go they come from `go vet`. */
+void build_warnings_add(const struct run_spec *, json_t *explanation);
 
 #endif

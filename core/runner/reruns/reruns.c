@@ -5,17 +5,16 @@
 
 #include "advice.h"
 #include "bounded_call.h"
-#include "build_warnings.h"
 #include "code_findings.h"
 #include "docker_pods.h"
 #include "lab_folder.h"
 #include "launcher.h"
 #include "program_kind.h"
-#include "sanitized_program.h"
+#include "rebuild.h"
 #include "sanitizer_rerun.h"
 #include "server_node.h"
 #include "source_lines.h"
-#include "store_amend.h"
+#include "store_meta.h"
 #include "writes.h"
 
 enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3, STACKS_SLOWER = 4, SEARCH_SLOWER = 10, SPARE_S = 10 };

@@ -1,4 +1,4 @@
-#include "sanitized_program.h"
+#include "sanitizer_rerun.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -2,15 +2,14 @@
 
 #include <stdlib.h>
 
-#include "address_lines.h"
 #include "advice.h"
 #include "call_stacks.h"
 #include "code_findings.h"
 #include "jobs.h"
 #include "node_steps.h"
-#include "sanitized_program.h"
-#include "sanitizer_report.h"
+#include "source_lines.h"
 #include "stack_probe.h"
+#include "stack_trace.h"
 #include "store.h"
 
 enum {

@@ -13,4 +13,12 @@ bool sanitizer_rerun(const struct run_spec *, struct result *, const char *run_f
 /* Reads the reports in the run itself, for a node that the learner built with a sanitizer. */
 void sanitizer_read_run(const struct run_spec *, struct result *, const char *run_file);
 
+/* --- sanitized_program.c: a C node's program with AddressSanitizer and UBSan.
+ *
+ * It is kept beside the program, as bin/.NAME.sanitized, because a sandbox hides .dlab. It has the program's
+ * modification time for as long as it is current. */
+
+/* Builds it if necessary. Returns its path, owned by the caller; NULL if it cannot be built. */
+char *sanitized_program(const struct run_spec *);
+
 #endif

@@ -4,9 +4,7 @@
 #include <sys/resource.h>
 
 #include "compare.h"
-#include "ddmin.h"
 #include "jobs.h"
-#include "shrink_search.h"
 
 /* Without some of its faults a run may last longer and inject new ones. So many more are left out of each stream. */
 enum { EXTRA_FAULTS = 4096 };

@@ -4,6 +4,7 @@
 
 #include <signal.h>
 
+#include "ddmin.h"
 #include "run.h"
 
 struct shrink {
@@ -47,5 +48,15 @@ bool shrink_is_later(int64_t rerun_ns, int64_t original_ns);
 /* What a run leaves out when only these ordinals stay in. The caller owns the set. */
 void shrink_skip(const struct shrink *, const uint32_t *kept, size_t n, struct skip_set *);
 void shrink_done(struct shrink *);
+
+/* --- shrink_search.c: the order in which `dlab shrink` tries to leave out operations and faults.
+ *
+ * Removing one item shifts the timing of all later ones, so a failure may vanish although the item played no part in
+ * it. The search therefore works from the end of the run, which leaves the earlier events as they are. Next it removes
+ * whole clients, which shifts the other clients least, and then blocks of faults and blocks of operations. When no
+ * block can be removed, it tries random subsets, which change the timing in other ways. */
+
+/* `try` is called with the shrink, and updates its `kept` on a hit. Returns 0, or -1 if `try` did. */
+int shrink_search(struct shrink *, ddmin_try try);
 
 #endif

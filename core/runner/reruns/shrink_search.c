@@ -1,4 +1,4 @@
-#include "shrink_search.h"
+#include "shrink.h"
 
 #include <stdlib.h>
 

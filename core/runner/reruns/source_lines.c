@@ -3,18 +3,14 @@
 #include <signal.h>
 #include <stdlib.h>
 
-#include "address_lines.h"
 #include "advice.h"
 #include "call_stacks.h"
 #include "explanation.h"
-#include "handler_lines.h"
-#include "node_exit.h"
 #include "node_steps.h"
 #include "sanitizer_rerun.h"
-#include "source_slips.h"
-#include "stack_rerun.h"
+#include "slips.h"
 #include "stack_trace.h"
-#include "store_amend.h"
+#include "store_meta.h"
 
 enum { STACKS_COMPARED = 512, OWN_LINES_MAX = 12, AFTER_REQUEST_MS = 1000 };
 

@@ -1,4 +1,4 @@
-#include "source_slips.h"
+#include "source_lines.h"
 
 #include <ctype.h>
 #include <regex.h>
@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 
 #include "files.h"
-#include "source_traps.h"
 
 enum { SOURCE_BYTES_MAX = 256 << 10, FILES_MAX = 8, LINES_MAX = 1024, LINE_BYTES_MAX = 400 };
 enum { NAMES_MAX = 32, NAME_BYTES_MAX = 40 };

@@ -1,4 +1,4 @@
-#include "source_traps.h"
+#include "source_lines.h"
 
 #define NAME "[A-Za-z_][A-Za-z_0-9]*"
 #define PATH "[A-Za-z_][A-Za-z_0-9.]*"

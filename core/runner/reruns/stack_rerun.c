@@ -1,8 +1,7 @@
-#include "stack_rerun.h"
+#include "source_lines.h"
 
 #include <signal.h>
 
-#include "fault.h"
 #include "jobs.h"
 #include "log_text.h"
 #include "node_steps.h"

@@ -1,4 +1,4 @@
-#include "body_fields.h"
+#include "framing.h"
 
 #include <strings.h>
 

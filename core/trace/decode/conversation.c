@@ -1,4 +1,3 @@
-#include "conversation.h"
 
 #include <stdlib.h>
 

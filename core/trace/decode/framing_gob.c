@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "framing.h"
-#include "gob.h"
 #include "shorten.h"
 
 enum { RPC_FIELD_METHOD = 1, RPC_FIELD_SEQ, RPC_FIELD_ERROR };

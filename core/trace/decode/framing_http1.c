@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "http_message.h"
+#include "framing.h"
 #include "shorten.h"
 
 enum http1_part { HTTP1_HEAD, HTTP1_BODY, HTTP1_CHUNK, HTTP1_TRAILER, HTTP1_UNTIL_CLOSE };

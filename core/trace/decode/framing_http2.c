@@ -4,9 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "body_fields.h"
-#include "hpack.h"
-#include "http_message.h"
+#include "framing.h"
 #include "shorten.h"
 
 #define H2_PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"

@@ -1,6 +1,5 @@
 /* framing_json.c - JSON objects that follow one another, usually one to a line, or that each follow their length. */
-#include "body_fields.h"
-#include "json_message.h"
+#include "framing.h"
 
 enum { PREFIXED_SIZE_MAX = 1 << 24 };
 

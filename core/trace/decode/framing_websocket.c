@@ -1,8 +1,6 @@
 /* framing_websocket.c - the messages of a WebSocket (RFC 6455, section 5), which may be masked, fragmented and
  * compressed (RFC 7692). Pings, pongs and a normal close are not messages. Only an HTTP upgrade begins this framing. */
-#include "body_fields.h"
-#include "inflater.h"
-#include "json_message.h"
+#include "framing.h"
 #include "shorten.h"
 
 enum ws_opcode { WS_CONTINUATION, WS_TEXT, WS_BINARY, WS_CLOSE = 8, WS_PING, WS_PONG };

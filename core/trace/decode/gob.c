@@ -1,6 +1,4 @@
-#include "gob.h"
-
-#include "body_fields.h"
+#include "framing.h"
 
 enum { GOB_BOOL = 1, GOB_INT, GOB_UINT, GOB_FLOAT, GOB_BYTES, GOB_STRING, GOB_COMPLEX, GOB_INTERFACE };
 enum { GOB_DEFINITIONS_MAX = 8192, GOB_DEPTH_MAX = 8 };

@@ -1,10 +1,9 @@
-#include "hpack.h"
+#include "framing.h"
 
 #include <nghttp2/nghttp2.h>
 #include <stdio.h>
 
 #include "install_advice.h"
-#include "payload_text.h"
 #include "shared_library.h"
 
 #define NGHTTP2_FUNCTIONS(X) \

@@ -1,6 +1,5 @@
-#include "http_message.h"
+#include "framing.h"
 
-#include "body_fields.h"
 #include "shorten.h"
 
 /* --- labels --- */

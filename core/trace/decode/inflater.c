@@ -1,4 +1,4 @@
-#include "inflater.h"
+#include "framing.h"
 
 #if __has_include(<zlib.h>)
 

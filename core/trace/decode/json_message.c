@@ -1,8 +1,7 @@
-#include "json_message.h"
+#include "framing.h"
 
 #include <stdio.h>
 
-#include "body_fields.h"
 #include "shorten.h"
 
 /* With its quotes. */

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "conversation.h"
+#include "framing.h"
 #include "payload_text.h"
 
 /* A program often writes one message in several pieces. A body follows its headers as late as Nagle's algorithm and a

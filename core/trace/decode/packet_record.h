@@ -5,7 +5,7 @@
  * `from` and `to` are ports. `text` is the start of the payload, with a dot for each byte that is neither printable
  * ASCII nor a newline. These members appear only where they apply:
  *
- *   "message":TEXT     the messages that end in this packet (conversation.h), or else its first line
+ *   "message":TEXT     the messages that end in this packet (conversation.c), or else its first line
  *   "name":TEXT        what similar messages share, such as the method of a call
  *   "binary":true      the payload is neither text nor in a known framing
  *   "routine":true     no message ends in this packet, or it is a reset after the last reply

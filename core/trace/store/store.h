@@ -56,7 +56,7 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_SCENARIO "scenario"     /* the text of the scenario file; only of a scenario test */
 #define STORE_SCENARIO_PATH "scenario_path" /* where that file was */
 #define STORE_OPTIONS "options"       /* a JSON object: the settings of maelstrom, or the lab of free play */
-#define STORE_STARTS "starts"         /* JSON (start_report.h); absent before 0.4.0 */
+#define STORE_STARTS "starts"         /* JSON (start_report.c); absent before 0.4.0 */
 #define STORE_VERDICT "verdict"
 #define STORE_PHASES "phases"         /* JSON (phase_log.h); this and the next two may be empty or absent */
 #define STORE_VARIANT "variant"       /* "ID: TITLE" of the storm's variant */

@@ -1,4 +1,4 @@
-#include "store_amend.h"
+#include "store_meta.h"
 
 #include <stdlib.h>
 

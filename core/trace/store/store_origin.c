@@ -1,4 +1,4 @@
-#include "store_origin.h"
+#include "store_meta.h"
 
 #include <stdlib.h>
 

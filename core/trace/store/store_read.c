@@ -7,8 +7,8 @@
 
 #include "event_types.h"
 #include "node_steps.h"
+#include "store_meta.h"
 #include "store_ops.h"
-#include "store_origin.h"
 #include "store_tables.h"
 
 enum {

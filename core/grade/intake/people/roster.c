@@ -3,8 +3,7 @@
 #include <stdlib.h>
 
 #include "compare.h"
-#include "csv_table.h"
-#include "file_list.h"
+#include "csv.h"
 #include "files.h"
 #include "identity.h"
 #include "moodle_worksheet.h"

@@ -2,7 +2,7 @@
 #ifndef DLAB_ROSTER_H
 #define DLAB_ROSTER_H
 
-#include "json.h"
+#include "class.h"
 
 /* Followed by a roster_score's name: the field with that cell. */
 #define ROSTER_SCORE "score "
@@ -18,7 +18,7 @@
 #define ROSTER_CANVAS_DUE "canvas_due"       /* their own due date */
 #define ROSTER_CANVAS_NEVER_DUE "canvas_never_due" /* "yes" if they have no due date, or the status "extended" */
 #define ROSTER_CANVAS_TEAM_NAME "canvas_team_name"
-#define ROSTER_CANVAS_ATTEMPTS "canvas_attempts"   /* an array (unseen_attempts.h), the latest first */
+#define ROSTER_CANVAS_ATTEMPTS "canvas_attempts"   /* an array (unseen_attempts.c), the latest first */
 
 /* An assignment whose scores are kept from Canvas's gradebook, where its column has either of these. */
 struct roster_score {
@@ -28,5 +28,17 @@ struct roster_score {
 /* Returns an owned array of people (identity.h). NULL and an error that names the file and the cause.
  * `warnings` is an array of strings, which is told of ignored columns. `scores` ends with one without a name. */
 json_t *roster_read(const char *path, const struct roster_score *scores, json_t *warnings, struct err *);
+
+/* --- submission_names.c: gives a download's submissions the names that the gradebook has for the same people --- */
+/* The IDs of the submitters, in a form that can be compared; 0 if the download gives none. */
+uint64_t identity_signature(const json_t *identity);
+/* `known` has the gradebook's identities (identity.h). A name that other people have there gets an ID appended.
+ * The order of the class stays as it is, because shards must agree on it. */
+void submission_names_assign(struct class *, json_t *known);
+/* For a file system that ignores case: -1 and an error if two names of the class and `known` would share a folder. */
+int submission_names_check_case(struct class *, json_t *known, struct err *);
+/* A folder that was taken out of its download has lost its submitters and its time. `origins` maps the entries of
+ * earlier downloads to {"who": ..., "identity": ...}, from which they are restored. */
+void submission_names_restore(struct class *, const json_t *origins);
 
 #endif

@@ -1,4 +1,4 @@
-#include "submission_names.h"
+#include "roster.h"
 
 #include <ctype.h>
 

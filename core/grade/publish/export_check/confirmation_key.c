@@ -1,4 +1,4 @@
-#include "confirmation_key.h"
+#include "confirmations.h"
 
 /* The texts that 0.8.0 hashed, which must stay exactly as they are. $1 to $4 are a doubt's `facts`, and $a and $b its
  * `former` parts. */

@@ -9,7 +9,7 @@ struct doubt {
 	const char *problem; /* the same for all students */
 	const char *detail;  /* follows the student's name; or NULL */
 	const char *facts[4];  /* values without any wording. A confirmation lasts while they stay the same */
-	const char *former[2]; /* further parts of the text under which 0.8.0 stored a confirmation (confirmation_key.h) */
+	const char *former[2]; /* further parts of the text under which 0.8.0 stored a confirmation (confirmation_key.c) */
 
 	/* What ends a doubt from Canvas without another read. */
 	bool ends_with_new_basis;    /* other attempts or dates, or a score that the instructor has set */

@@ -1,4 +1,4 @@
-#include "earlier_gradings.h"
+#include "export_rules.h"
 
 #include "timestamp.h"
 

@@ -3,14 +3,11 @@
 #include <stdlib.h>
 
 #include "adjustments.h"
-#include "class_rows.h"
 #include "decisions.h"
-#include "disputes.h"
+#include "export_rules.h"
 #include "grade_runs.h"
 #include "identity.h"
 #include "pending_entries.h"
-#include "push_doubts.h"
-#include "score_doubts.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
@@ -458,7 +455,7 @@ static const char *hold_member(struct checker *c, const struct student_result *r
 	return class_row_exported_name(c->term, row);
 }
 
-/* --- what people have entered (decisions.h, disputes.h) --- */
+/* --- what people have entered (decisions.h, disputes.c) --- */
 
 struct entry_doubt {
 	struct checker *checker;

@@ -3,14 +3,12 @@
  * It finds the scores that may be wrong, and holds them back from the platform (student_recipient). It also finds the
  * students whom the export leaves out. It looks at the ledger and not at the current run, so a finding comes back in
  * every run until the instructor repairs or confirms it (confirmations.h).
- * Most reasons are rows of score_doubts.h. A run that reads Canvas also compares the scores with what Canvas knows
- * (push_doubts.h), and stores those doubts for the runs that do not. */
+ * Most reasons are rows of score_doubts.c. A run that reads Canvas also compares the scores with what Canvas knows
+ * (push_doubts.c), and stores those doubts for the runs that do not. */
 #ifndef DLAB_EXPORT_CHECK_H
 #define DLAB_EXPORT_CHECK_H
 
-#include "class_results.h"
 #include "confirmations.h"
-#include "file_list.h"
 
 struct push_plan;
 
@@ -50,12 +48,20 @@ struct export_check {
 	size_t confirmed; /* decisions that this run has added */
 };
 
-/* Sets `held` in the rows, and in the targets of the push and their people. Commands call it through open_holds.h. */
+/* Sets `held` in the rows, and in the targets of the push and their people. Commands call it through open_holds.c. */
 int export_check_run(struct export_check *, struct class_results *, struct err *);
 void export_check_add_finding(struct export_check *, struct arena *, struct export_finding);
 /* Appends a finding as lines that name at most `names_max` students. */
 void export_finding_print(struct buf *, const struct export_finding *, size_t names_max, const char *line_break);
 /* 1 if the check would hold back scores of this lab because of their build, otherwise 0; -1 and an error. */
 int export_check_mixes_builds(struct semester *, size_t lab, struct err *);
+
+/* --- open_holds.c: a score that is held back never looks final, whichever labs a run is about.
+ *
+ * The check before an export (export_check.h) sees only the run's own labs. It is repeated here for each other export
+ * of the term, and every hold is noted in its student's `hold_codes`. All tables and pages read it from there. */
+
+/* Runs the check, and adds a finding for the holds of each other export. */
+int open_holds_find(struct export_check *, struct class_results *, struct err *);
 
 #endif

@@ -1,4 +1,4 @@
-#include "former_scores.h"
+#include "export_rules.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "open_holds.h"
+#include "export_check.h"
 
 #include <assert.h>
 

@@ -1,12 +1,8 @@
-#include "push_doubts.h"
+#include "export_rules.h"
 
 #include <math.h>
 
 #include "adjustments.h"
-#include "canvas_feedback.h"
-#include "canvas_reply.h"
-#include "canvas_times.h"
-#include "former_scores.h"
 #include "lateness.h"
 #include "semester_attempts.h"
 #include "semester_names.h"

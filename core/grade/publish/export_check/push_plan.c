@@ -3,10 +3,9 @@
 #include <stdlib.h>
 
 #include "adjustments.h"
-#include "canvas_reply.h"
-#include "canvas_times.h"
-#include "class_rows.h"
-#include "former_scores.h"
+#include "canvas.h"
+#include "class_results.h"
+#include "export_rules.h"
 #include "identity.h"
 #include "lateness.h"
 #include "roster.h"

@@ -2,11 +2,11 @@
  *
  * A row's score is for its own people. In a group assignment it is also for the others who submitted its files,
  * because Canvas's download names only one member of each group. The check before an export then holds back the
- * doubtful targets (push_doubts.h), and push.h sends the rest. */
+ * doubtful targets (push_doubts.c), and push.h sends the rest. */
 #ifndef DLAB_PUSH_PLAN_H
 #define DLAB_PUSH_PLAN_H
 
-#include "canvas_assignment.h"
+#include "canvas.h"
 #include "class_results.h"
 
 /* One student in Canvas. */
@@ -34,7 +34,7 @@ struct push_plan {
 	bool has_other_files;   /* the students have submitted files in Canvas, but none of the graded ones */
 	int deducts;            /* canvas_deducts_for_lateness; only asked if some work is late there */
 	long policy_status;     /* of that request */
-	const json_t *former_scores; /* former_scores.h */
+	const json_t *former_scores; /* former_scores.c */
 };
 
 /* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */

@@ -1,11 +1,9 @@
-#include "score_doubts.h"
+#include "export_rules.h"
 
 #include <math.h>
 
 #include "adjustments.h"
-#include "csv_table.h"
-#include "earlier_gradings.h"
-#include "former_scores.h"
+#include "csv.h"
 #include "identity.h"
 #include "lateness.h"
 #include "moodle_worksheet.h"
@@ -16,7 +14,6 @@
 #include "semester_scores.h"
 #include "semester_teams.h"
 #include "timestamp.h"
-#include "unseen_attempts.h"
 
 #define format(c, ...) arena_printf(&(c)->term->arena, __VA_ARGS__)
 

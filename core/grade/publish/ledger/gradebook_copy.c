@@ -1,4 +1,4 @@
-#include "gradebook_copy.h"
+#include "ledger_merge.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "assignments.h"
-#include "file_list.h"
 #include "files.h"
 
 enum { CHUNK_BYTES = 1 << 30 };

@@ -2,18 +2,14 @@
 
 #include <stdlib.h>
 
-#include "disputes.h"
-#include "file_list.h"
+#include "decisions.h"
 #include "files.h"
-#include "folder_lock.h"
 #include "grade_runs.h"
-#include "gradebook_copy.h"
 #include "identity.h"
-#include "ledger_migrate.h"
 #include "ledger_replay.h"
-#include "parts.h"
+#include "output_folder.h"
 #include "score_changes.h"
-#include "student_removal.h"
+#include "student_data.h"
 
 /* --- importing --- */
 

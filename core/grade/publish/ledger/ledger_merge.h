@@ -5,6 +5,7 @@
 #ifndef DLAB_LEDGER_MERGE_H
 #define DLAB_LEDGER_MERGE_H
 
+#include "grader.h"
 #include "semester.h"
 
 /* Copies the folders' runs, which do not count yet. Returns an owned array of {"folder": NAME, "runs": their ids as
@@ -17,5 +18,20 @@ int ledger_merge_finish(const struct semester *like, const json_t *folders, json
 	struct err *);
 /* After an error in either: takes out what was copied. */
 void ledger_merge_abandon(const struct ledger *);
+
+/* --- gradebook_copy.c: opens a private copy of a gradebook, so that the original is only read --- */
+/* Makes the folder `copy`, with the database of `folder` and links to what a migration reads beside it. The caller
+ * keeps other runs out of `folder`, and removes `copy` afterwards. NULL and an error. */
+struct gradebook *gradebook_copy_open(const char *folder, const char *copy, struct err *);
+
+/* --- parts.c: a class that is graded in several places, and put together again --- */
+/* Takes what was tested last in the folder `part`, with its replays. Its grades.db, or a copy, is in `database_folder`.
+ * `more_sql` is as for gradebook_import. */
+int parts_import(struct gradebook *, const char *folder, const char *part, const char *database_folder,
+	const char *more_sql, struct err *);
+/* Lets Slurm run the command (as for exec, without its program: this one) for each of n parts, waits for all, and
+ * merges them. To each are added: --shard I/N --out FOLDER/part.I */
+int parts_by_slurm(struct gradebook *, struct class *, const struct grading *, const char *const *command, int n,
+	int cpus, struct err *);
 
 #endif

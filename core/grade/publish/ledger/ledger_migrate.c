@@ -1,9 +1,7 @@
-#include "ledger_migrate.h"
 
 #include <stdlib.h>
 
 #include "csv.h"
-#include "file_list.h"
 #include "files.h"
 #include "grade_runs.h"
 #include "identity.h"

@@ -4,7 +4,6 @@
 
 #include "grade_runs.h"
 #include "identity.h"
-#include "semester_rosters.h"
 
 /* What a name in the course or a times file first meant stays, because the course is not part of the record. */
 static const char RESET[] =

@@ -22,4 +22,11 @@ json_t *ledger_drop_stale_results(const struct ledger *, struct err *);
 /* Then fills the cache from the entries that count, so that unchanged work is not tested again. */
 int ledger_restore_results(const struct ledger *, struct err *);
 
+/* --- ledger_migrate.c: enters the results of formats 1 and 2 in the ledger, and makes runs of what format 3
+ * stored --- */
+
+/* Call it after opening any gradebook. It also settles what an interrupted run left open. Returns 1 if the gradebook
+ * had format 1 or 2. Its grades.csv is then the baseline against which changes are reported. */
+int ledger_recover(const struct ledger *, json_t *warnings, struct err *);
+
 #endif

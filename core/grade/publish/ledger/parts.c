@@ -1,4 +1,4 @@
-#include "parts.h"
+#include "ledger_merge.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "student_history.h"
+#include "student_data.h"
 
 #include "absences.h"
 #include "adjustments.h"

@@ -1,4 +1,4 @@
-#include "student_removal.h"
+#include "student_data.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -8,12 +8,11 @@
 #include "files.h"
 #include "grade_runs.h"
 #include "identity.h"
+#include "output_folder.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_teams.h"
 #include "semester_update.h"
-#include "shared_folder.h"
-#include "student_traces.h"
 
 #define PEOPLE_LISTED \
 	"json_array_length(original, '$.identity.people') + coalesce(json_array_length(original, '$.people'), 0)"

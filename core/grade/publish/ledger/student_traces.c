@@ -1,9 +1,8 @@
-#include "student_traces.h"
+#include "student_data.h"
 
 #include <ctype.h>
 
 #include "encoding.h"
-#include "file_list.h"
 #include "files.h"
 #include "identity.h"
 #include "person_name.h"

@@ -1,4 +1,4 @@
-#include "demo_recordings.h"
+#include "package.h"
 
 #include <ctype.h>
 #include <stdlib.h>

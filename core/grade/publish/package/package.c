@@ -4,7 +4,6 @@
 
 #include "file_list.h"
 #include "files.h"
-#include "package_secret.h"
 #include "workspace.h"
 
 enum { TEMPLATE_MAX = 1 << 16 };

@@ -1,4 +1,4 @@
-#include "package_secret.h"
+#include "package.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,8 +1,6 @@
-#include "student_package.h"
 
 #include <stdlib.h>
 
-#include "course.h"
 #include "file_list.h"
 #include "package.h"
 #include "workspace.h"

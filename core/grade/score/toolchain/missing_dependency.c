@@ -1,8 +1,6 @@
-#include "missing_dependency.h"
+#include "toolchain.h"
 
 #include <stdlib.h>
-
-#include "missing_import.h"
 
 enum { STARTER_GO_VERSION = 19 }; /* the oldest that a starter's go.mod names */
 

@@ -1,8 +1,6 @@
-#include "missing_import.h"
+#include "toolchain.h"
 
 #include <ctype.h>
-
-#include "standard_names.h"
 
 /* --- the SDK --- */
 

@@ -1,4 +1,4 @@
-#include "standard_names.h"
+#include "toolchain.h"
 
 #include <ctype.h>
 

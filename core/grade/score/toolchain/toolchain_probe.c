@@ -1,4 +1,4 @@
-#include "toolchain_probe.h"
+#include "toolchain.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -8,7 +8,6 @@
 #include "box_toolchains.h"
 #include "files.h"
 #include "go_version.h"
-#include "lab_build.h"
 #include "lab_tests.h"
 #include "stranger.h"
 

@@ -4,11 +4,8 @@
 #include <signal.h>
 
 #include "calls.h"
-#include "explanation.h"
 #include "hint_conditions.h"
 #include "kit.h"
-#include "malformed_line.h"
-#include "proto.h"
 #include "server_node.h"
 #include "slips.h"
 #include "stored_data.h"

@@ -21,4 +21,11 @@ void explain_failure(struct play *p);
 /* Whether a failed run is worth repeating with the nodes numbered from n0. */
 bool may_need_first_zero(const struct play *p);
 
+/* --- unanswered_requests.c: the warning about a passing run in which the nodes never answer each other's requests.
+ *
+ * A node that retries forever can pass without acknowledgements, so no rule catches the missing reply. Leaving some
+ * requests unanswered is often right, as with SWIM's ping_req. So one answer of any type prevents the warning. */
+
+void unanswered_requests_warn(struct play *);
+
 #endif

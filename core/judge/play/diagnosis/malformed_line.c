@@ -1,8 +1,6 @@
-#include "malformed_line.h"
+#include "slips.h"
 
 #include <strings.h>
-
-#include "proto.h"
 
 enum { UTF8_BYTES_MAX = 4, SURROGATE_PAIR_BYTES = 12 };
 

@@ -1,4 +1,4 @@
-#include "node_exit.h"
+#include "slips.h"
 
 #include <signal.h>
 

@@ -5,7 +5,6 @@
 #include "field.h"
 #include "kit.h"
 #include "log_text.h"
-#include "node_exit.h"
 #include "sleep_watch.h"
 
 enum { SHORT_WAIT_MS = 5, UNHANDLED_MAX = 64 };

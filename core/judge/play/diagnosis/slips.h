@@ -62,4 +62,31 @@ bool slip_is_repeated(const struct slip_search *, const struct event *sent, uint
 /* The type of a message, safe for a terminal. */
 const char *slip_type(const struct slip_search *, const struct event *);
 
+/* --- malformed_line.c: names the mistake in a line that a node meant as a message --- */
+/* The hint for an EVENT_BAD whose line shows a known misuse of a JSON library (static); otherwise NULL. */
+const char *malformed_line_hint(const struct event *);
+
+/* --- node_exit.c: the wording for a node that crashed or hung. Strings are in the run's arena --- */
+/* What happened at an EXIT event. An exception and its line come first. */
+const char *exit_seen(struct play *, const struct event *exit);
+/* For an EXIT with EXIT_NO_DONE. Its `seen` has EXIT_STUCK, after which a rerun may insert the line. */
+struct finding hang_finding(struct play *, const struct event *exit);
+#define EXIT_STUCK " was stuck"
+/* Advice for a node whose Docker image lacks its program, a library or a package; otherwise NULL. */
+const char *image_library_hint(const struct play *);
+/* The last lines that the node has logged, each shortened; owned by the caller. NULL if there is none. */
+char *last_log_lines(const struct trace *, int node);
+/* Such as "echo from c1", to follow "its handler for". */
+const char *handler_name(struct play *, const struct event *input);
+
+/* --- wrong_port.c: explains a socket server that runs but accepts no client, by the ports on which it does
+ * listen --- */
+
+/* Both are in the run's arena, or static. */
+struct wrong_port {
+	const char *seen, *hint;
+};
+
+struct wrong_port wrong_port_explain(struct play *, int node);
+
 #endif

@@ -1,4 +1,4 @@
-#include "unanswered_requests.h"
+#include "diagnosis.h"
 
 #include "kit.h"
 

@@ -1,8 +1,7 @@
-#include "wrong_port.h"
+#include "slips.h"
 
 #include "kit.h"
 #include "listening_ports.h"
-#include "play.h"
 
 #define USE_DLAB_LISTEN "listen on the address in the environment variable DLAB_LISTEN (host:port)"
 

@@ -3,7 +3,6 @@
 #include "phase.h"
 #include "play.h"
 #include "schedule_run.h"
-#include "short_workload.h"
 #include "swarm.h"
 
 /* Shorter than a fault, so that a client gives up and sends its next request while the fault lasts. */

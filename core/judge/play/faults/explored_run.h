@@ -1,5 +1,5 @@
 /* explored_run.h - a run of `dlab explore`: a randomized fault test with the faults of run_spec.schedule instead of
- * random ones, and with a short workload (short_workload.h). */
+ * random ones, and with a short workload (short_workload.c). */
 #ifndef DLAB_EXPLORED_RUN_H
 #define DLAB_EXPLORED_RUN_H
 

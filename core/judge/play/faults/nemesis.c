@@ -9,9 +9,9 @@
 #include "missing_node.h"
 #include "phase.h"
 #include "play.h"
+#include "slips.h"
 #include "storm.h"
 #include "storm_clock.h"
-#include "wrong_port.h"
 
 enum { START_GRACE_MS = 1000 }; /* the fabric gives up first, and says more about why a node did not answer */
 

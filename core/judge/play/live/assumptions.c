@@ -1,11 +1,10 @@
-#include "assumptions.h"
+#include "monitor_state.h"
 
 #include "kit.h"
 #include "machine_trouble.h"
 #include "model_bounds.h"
 #include "no_verdict.h"
 #include "node_steps.h"
-#include "play.h"
 #include "scene.h"
 #include "server_node.h"
 #include "work_meter.h"

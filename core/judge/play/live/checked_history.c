@@ -1,13 +1,11 @@
-#include "checked_history.h"
+#include "monitor_state.h"
 
 #include <stdlib.h>
 
 #include "calls.h"
 #include "field.h"
 #include "kit.h"
-#include "monitor.h"
 #include "number_doubt.h"
-#include "play.h"
 #include "query.h"
 #include "run_command.h"
 #include "voices.h"

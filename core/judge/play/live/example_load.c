@@ -1,10 +1,9 @@
-#include "example_load.h"
+#include "live_load.h"
 
 #include "field.h"
 #include "live_command.h"
 #include "live_workloads.h"
 #include "request_examples.h"
-#include "run_command.h"
 
 enum {
 	PERIOD_MS = 100,  /* of each client, unless it is still waiting */

@@ -1,4 +1,4 @@
-#include "live_finding.h"
+#include "monitor_state.h"
 
 #include "diagnosis.h"
 

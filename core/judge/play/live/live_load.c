@@ -5,7 +5,6 @@
 #include "live_command.h"
 #include "live_workloads.h"
 #include "monitor.h"
-#include "run_command.h"
 
 enum {
 	USUAL_RATE = 30, USUAL_TIMEOUT_MS = 1000, CLIENTS_PER_NODE = 2,

@@ -1,6 +1,4 @@
-#include "load_schedule.h"
-
-#include "call_origin.h"
+#include "live_load.h"
 
 int64_t load_turn_due_ns(const struct load_turn *turn, const struct load_schedule *s)
 {

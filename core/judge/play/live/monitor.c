@@ -7,7 +7,6 @@
 #include "finding_kind.h"
 #include "kit.h"
 #include "live_check.h"
-#include "live_finding.h"
 #include "monitor_state.h"
 #include "number_doubt.h"
 #include "phase.h"

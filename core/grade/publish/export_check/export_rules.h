@@ -1,0 +1,79 @@
+/* export_rules.h - the rules of the check before an export (export_check.h), and the facts that they look up. */
+#ifndef DLAB_EXPORT_RULES_H
+#define DLAB_EXPORT_RULES_H
+
+#include "doubt.h"
+#include "push_plan.h"
+
+/* --- score_doubts.c: facts in the gradebook that are missing, unreadable or outdated, and could change a score. The
+ * check before an export (export_check.h) holds such a score back from every platform --- */
+
+/* One student in one lab. */
+struct score_case {
+	const struct class_results *results;
+	struct semester *term;
+	size_t lab;
+	const char *title;       /* of the total's column; or NULL */
+	struct push_plan *canvas; /* NULL unless this run has read Canvas */
+
+	/* Set by score_case_prepare. */
+	const json_t *former_scores, *former_totals;
+	json_t *stray_extensions, *stray_times; /* as semester_find_students_again maps these names */
+	json_t *runs_after_roster;              /* as keys: the run that stored the lab's roster, and the later ones */
+	bool has_platform_times, has_given_times, spans_worksheets, has_unnamed_members;
+
+	const struct student_result *row;
+	const struct student *student;
+	const struct student_lab *in;
+};
+
+enum score_rule_kind {
+	RULE_SCORE,     /* about any score */
+	RULE_RECIPIENT, /* about one member of a team */
+	RULE_WORK,      /* about a score that follows from tests */
+	RULE_LATENESS,  /* the same, if lateness can change it. Through slip days, it reaches later assignments */
+};
+
+struct score_rule {
+	bool (*finds)(const struct score_case *, struct doubt *);
+	enum score_rule_kind kind;
+	struct doubt_advice advice;
+};
+
+/* Ends with a row without a function. */
+extern const struct score_rule score_rules[];
+
+/* Finds what is the same for all students of the lab. */
+int score_case_prepare(struct score_case *, struct err *);
+/* The case's lateness decides how many slip days are left for this other lab, where the student needs them. */
+bool score_case_passes_on_slip_days(const struct score_case *, size_t lab);
+bool score_rule_finds(const struct score_rule *, const struct score_case *, struct doubt *);
+
+/* --- push_doubts.c: the reasons for which the check before an export (export_check.h) keeps a score out of
+ * Canvas --- */
+
+struct push_rule {
+	bool (*finds)(struct push_plan *, const struct push_target *, struct doubt *);
+	struct doubt_advice advice;
+	bool only_push; /* it does not apply to an import of canvas.csv */
+};
+
+/* In the order in which they apply. Ends with a row without a function. */
+extern const struct push_rule push_rules[];
+
+/* --- earlier_gradings.c: what dlab's own runs show about work that has no submission time --- */
+/* Runs after the class's due date found other work, or none, so the attempt may be as late as its own first grading.
+ * A run that graded only a part of the class, such as a section or a shard, does not count. */
+bool earlier_grading_casts_doubt(const struct semester *, const struct student_lab *, const struct attempt *);
+
+/* --- former_scores.c: the scores that the gradebook has had, to tell them from those that were entered on a
+ * platform --- */
+
+/* For one named lab, or with labs_n for their total. The term owns the result. NULL and an error. */
+const json_t *former_scores_find(struct semester *, size_t only_lab, struct err *);
+/* Larger the more recently the student had this score; 0 if they never did. */
+int64_t former_scores_last_had(struct semester *, const json_t *former, const struct student *, double points);
+/* How many different scores the student has had. */
+int64_t former_scores_count(struct semester *, const json_t *former, const struct student *);
+
+#endif
