@@ -5,9 +5,9 @@
 #include <stdlib.h>
 
 #include "files.h"
+#include "fork_server.h"
 #include "install_advice.h"
 #include "program_kind.h"
-#include "python_command.h"
 #include "text.h"
 
 #define VENV_PYTHON ".venv/bin/python"

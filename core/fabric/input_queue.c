@@ -1,4 +1,4 @@
-#include "input_queue.h"
+#include "route.h"
 
 #include <stdlib.h>
 

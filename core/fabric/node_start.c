@@ -15,7 +15,6 @@
 #include "launcher.h"
 #include "profile.h"
 #include "program_kind.h"
-#include "python_command.h"
 #include "rough_clock.h"
 #include "server_node.h"
 #include "stack_probe.h"

@@ -1,7 +1,7 @@
 /* sim_slow.c - the fault SLOW: nodes with a finite speed. fault.h states the model.
  *
  * A step's cost depends on what it sends, so the node runs when the step begins. Its lines are kept, and the router
- * gets them when the step's time has passed. Meanwhile the router queues the node's inputs (input_queue.h).
+ * gets them when the step's time has passed. Meanwhile the router queues the node's inputs (input_queue.c).
  *
  *   IDLE --input--> RUNNING --all is written--> PAYING --its time has passed--> IDLE, or NEXT --input--> RUNNING
  *

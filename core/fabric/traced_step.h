@@ -3,8 +3,8 @@
 #define DLAB_TRACED_STEP_H
 
 #include "child.h"
+#include "step_tracing.h"
 #include "user_ids.h"
-#include "write_counter.h"
 
 struct write_countdown {
 	struct write_counter *counter; /* owned */

@@ -1,4 +1,4 @@
-#include "call_stepper.h"
+#include "step_tracing.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,4 +1,4 @@
-#include "write_counter.h"
+#include "step_tracing.h"
 
 #include <dirent.h>
 #include <limits.h>

@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 
 #include "files.h"
+#include "fork_server.h"
 #include "node_steps.h"
 #include "program_kind.h"
-#include "python_command.h"
 #include "runfile.h"
 
 enum { PROGRAM_BYTES_MAX = 512 << 20 };

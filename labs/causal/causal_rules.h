@@ -4,7 +4,7 @@
  * operations of its session, a read depends on the write whose value it returns, and dependence is transitive. The lab
  * writes each value once, and sets op->key and, in a write, op->value.
  *
- * check_causal.h does not fit here. It checks causal memory, which a last-writer-wins store does not provide. */
+ * check_causal.c does not fit here. It checks causal memory, which a last-writer-wins store does not provide. */
 #ifndef DLAB_CAUSAL_RULES_H
 #define DLAB_CAUSAL_RULES_H
 

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "check_causal.h"
+#include "consistency.h"
 
 enum { OPS = 12 };
 

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "txn_cycle.h"
-#include "txn_explain.h"
+#include "check_txn.h"
+#include "txn_graph.h"
 #include "txn_model.h"
 #include "txn_script.h"
 

@@ -8,8 +8,7 @@
 
 #include <cmocka.h>
 
-#include "check_causal.h"
-#include "convergence.h"
+#include "consistency.h"
 #include "ops_file.h"
 #include "register_scan.h"
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "fabric_sim.h"
-#include "input_queue.h"
+#include "route.h"
 #include "work_meter.h"
 
 /* --- sizes --- */

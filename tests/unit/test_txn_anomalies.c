@@ -7,9 +7,9 @@
 
 #include <cmocka.h>
 
+#include "check_txn.h"
 #include "txn_model.h"
 #include "txn_script.h"
-#include "txn_serial_order.h"
 
 enum { SIZE = 120, CLIENTS = 5, STEPS = 4, ACTIVE_KEYS = 3, WRITES_PER_KEY = 8, KEYS = SIZE * STEPS };
 enum { TICK = 100 }; /* between the database's events, which leaves room for planted ones */

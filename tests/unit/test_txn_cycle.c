@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "txn_cycle.h"
+#include "txn_graph.h"
 
 enum { TXNS = 9, WHYS = TXN_BY_TIME + 1 };
 

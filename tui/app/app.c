@@ -18,7 +18,6 @@
 #include "out_of_memory.h"
 #include "pod_shell.h"
 #include "presenter.h"
-#include "repeat.h"
 #include "rows.h"
 #include "runfile.h"
 #include "scenario_files.h"

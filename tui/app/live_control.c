@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "branch.h"
-#include "catalogue.h"
 #include "demo_clock.h"
 #include "demo_frames.h"
 #include "demo_place.h"
@@ -19,8 +17,6 @@
 #include "share_link.h"
 #include "sharing.h"
 #include "shorten.h"
-#include "source_save.h"
-#include "workspace.h"
 
 enum { FORK_LIMIT_MS = 120000, COMMAND_LIMIT_MS = 5000, FRAME_WAIT_MS = 10, QUIET_START_MS = 500, ADVANCE_MAX_S = 60 };
 

@@ -6,10 +6,10 @@
 #ifndef DLAB_LIVE_CONTROL_H
 #define DLAB_LIVE_CONTROL_H
 
-#include "branch.h"
 #include "locked_folder.h"
 #include "presenter.h"
 #include "puzzle.h"
+#include "scenario_save.h"
 
 /* The caller sets the first four members, all borrowed. The others start as zero, and are owned. */
 struct live_control {
@@ -50,5 +50,15 @@ int control_return(struct live_control *, struct err *);
 int control_save(struct live_control *, const char *path, struct err *);
 /* Gives the run time, and does presenter_tick. True when the screen may have changed. */
 bool control_tick(struct live_control *, int64_t dt_ns);
+
+/* --- repeat.c: repeats a live run with the user's new code: builds it, starts a new cluster, and gives that the same
+ * commands at the same times. The old run stays until the new nodes are up --- */
+
+/* Call it before control_tick. True when the screen may have changed. */
+bool repeat_tick(struct live_control *);
+
+/* --- source_save.c: saves the run that the dashboard shows as a scenario file --- */
+/* Of `demo`, only `lab`, `servers` and `script` are used. With `replay`, it appends the result of save_replay. */
+int source_save(struct source *, const struct recording *demo, const char *path, struct buf *replay, struct err *);
 
 #endif

@@ -9,7 +9,6 @@
 #include "failure_screen.h"
 #include "live_control.h"
 #include "scenario_files.h"
-#include "source_save.h"
 
 enum { REPLAY_MOST_S = 10, AFTERMATH_MS = 1000, TURN_MS = 2000 };
 

@@ -1,4 +1,4 @@
-#include "repeat.h"
+#include "live_control.h"
 
 #include "code_findings.h"
 #include "demo_clock.h"

@@ -1,4 +1,4 @@
-#include "source_save.h"
+#include "live_control.h"
 
 #include "node_settings.h"
 #include "runfile.h"

@@ -8,8 +8,8 @@
 #include "lesson.h"
 #include "lesson_commands.h"
 #include "lesson_view.h"
+#include "study.h"
 #include "study_programs.h"
-#include "study_text.h"
 
 enum { ANSWER_ROOM = 6 }; /* lines to show below a question */
 

@@ -9,7 +9,7 @@
 #include "lesson_view.h"
 #include "manual.h"
 #include "markdown.h"
-#include "study_text.h"
+#include "study.h"
 #include "verdict_text.h"
 
 void lesson_free(struct lesson *l)

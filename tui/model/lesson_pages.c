@@ -4,7 +4,7 @@
 #include "lesson_view.h"
 #include "mark.h"
 #include "markdown.h"
-#include "study_text.h"
+#include "study.h"
 #include "verdict_text.h"
 
 struct style lesson_style(const struct dash *d, int width)

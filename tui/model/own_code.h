@@ -1,7 +1,7 @@
 /* own_code.h - a live run of the user's own nodes: whether their code has changed, and the actions to repeat if so.
  *
  * One run has one version of the code. After a save, whatever would start a node is refused, until the run has been
- * repeated with the new code (app/repeat.h). */
+ * repeated with the new code (app/repeat.c). */
 #ifndef DLAB_OWN_CODE_H
 #define DLAB_OWN_CODE_H
 

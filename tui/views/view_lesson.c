@@ -8,7 +8,7 @@
 #include "lab_picture.h"
 #include "lesson.h"
 #include "overflow.h"
-#include "study_text.h"
+#include "study.h"
 
 enum { OUTLINE_W = 32, PAGE_LEAST_W = 80, PAGE_MOST_W = 100, TEXT_MARGINS = 4 };
 enum { PICTURE_LEAST_H = 8, PICTURE_MOST_H = 16 };

@@ -1,4 +1,4 @@
-#include "assignment_list.h"
+#include "course_overview.h"
 
 #include "course_text.h"
 #include "course_view.h"

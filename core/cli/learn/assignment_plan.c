@@ -1,4 +1,4 @@
-#include "assignment_plan.h"
+#include "course_overview.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -12,8 +12,7 @@
 
 #include "catalogue.h"
 #include "cmd.h"
-#include "cmd_compare_protocols.h"
-#include "compare_candidates.h"
+#include "cmd_compare.h"
 #include "files.h"
 #include "jobs.h"
 #include "reference.h"
@@ -21,7 +20,6 @@
 #include "scratch.h"
 #include "style.h"
 #include "text.h"
-#include "workspace.h"
 
 extern const struct command cmd_compare;
 

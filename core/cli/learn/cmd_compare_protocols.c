@@ -1,4 +1,4 @@
-#include "cmd_compare_protocols.h"
+#include "cmd_compare.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -8,7 +8,6 @@
 #include "reference.h"
 #include "style.h"
 #include "text.h"
-#include "workspace.h"
 
 enum { CELL_BYTES = 64 };
 

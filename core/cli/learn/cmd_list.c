@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "assignment_list.h"
 #include "catalogue.h"
 #include "cmd.h"
+#include "course_overview.h"
 #include "course_text.h"
 #include "course_view.h"
 #include "phase_list.h"

@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "changes.h"
 #include "cmd.h"
 #include "course_view.h"
-#include "lab_files.h"
 #include "next_commands.h"
 #include "standing.h"
 #include "style.h"

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "assignment_plan.h"
 #include "catalogue.h"
 #include "cmd.h"
+#include "course_overview.h"
 #include "course_view.h"
 #include "guide.h"
 #include "ical.h"

@@ -10,8 +10,8 @@
 #include "cmd.h"
 #include "hint_topic.h"
 #include "markdown.h"
+#include "study.h"
 #include "study_programs.h"
-#include "study_text.h"
 #include "workspace_labs.h"
 
 #define CLEAR_SCREEN "\033[H\033[J"

@@ -1,4 +1,4 @@
-#include "compare_candidates.h"
+#include "cmd_compare.h"
 
 #include <stdlib.h>
 

@@ -9,6 +9,7 @@
 #include "box.h"
 #include "box_toolchains.h"
 #include "catalogue.h"
+#include "changes.h"
 #include "cmd.h"
 #include "course_view.h"
 #include "explain.h"
@@ -31,7 +32,6 @@
 #include "test_events.h"
 #include "text.h"
 #include "vtime.h"
-#include "working_folder.h"
 #include "workspace_labs.h"
 #include "workspace.h"
 

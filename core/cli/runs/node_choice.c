@@ -10,11 +10,11 @@
 #include <unistd.h>
 
 #include "box.h"
+#include "changes.h"
 #include "files.h"
 #include "road.h"
 #include "sdk_version.h"
 #include "server_lab.h"
-#include "stale_build.h"
 
 static const struct lab *next_lab(const struct workspace *w)
 {

@@ -11,9 +11,7 @@
 #include "catalogue.h"
 #include "changes.h"
 #include "files.h"
-#include "lab_files.h"
 #include "node_choice.h"
-#include "stale_build.h"
 #include "subprocess.h"
 
 enum { LOOK_EVERY_MS = 300, BUILD_OUTPUT_MAX = 1 << 15 };

@@ -3,9 +3,7 @@
 #include <time.h>
 
 #include "authoring_examples.h"
-#include "cmd.h"
 #include "cmd_course.h"
-#include "cmd_course_package.h"
 #include "course_checks.h"
 #include "course_update.h"
 #include "course_view.h"

@@ -1,4 +1,3 @@
-#include "cmd_course_package.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "class.h"
+#include "submission.h"
 
 void class_init(struct class *c)
 {

@@ -2,8 +2,8 @@
 #ifndef DLAB_DOWNLOAD_H
 #define DLAB_DOWNLOAD_H
 
-#include "class.h"
 #include "lab.h"
+#include "submission.h"
 
 struct download_options {
 	const struct lab *const *labs;

@@ -2,9 +2,9 @@
 #ifndef DLAB_GRADER_H
 #define DLAB_GRADER_H
 
-#include "class.h"
 #include "lab.h"
 #include "look.h"
+#include "submission.h"
 
 /* What stands between a submission and this machine. */
 enum grade_box {

@@ -7,7 +7,7 @@
  *      w1 writes x, r reads x from w2, w1 stands before r    =>    w1 stands before w2
  *
  * If w2 stands before w1 already, r has shown what was replaced. */
-#include "check_causal.h"
+#include "consistency.h"
 
 #include <stdlib.h>
 

@@ -19,8 +19,8 @@
 #ifndef DLAB_CHECK_TXN_H
 #define DLAB_CHECK_TXN_H
 
-#include "arena.h"
-#include "base.h"
+#include "consistency.h"
+#include "history_file.h"
 
 enum txn_f { TXN_APPEND, TXN_READ };
 /* FAILED: it definitely did not happen. MAYBE: no answer. */
@@ -95,5 +95,19 @@ struct txn_anomaly {
 	size_t edges_n;
 	int order; /* enum txn_order: the order that the cycle needs */
 };
+
+/* --- txn_explain.c: puts a transaction anomaly into words, with the keys and values of the user's history --- */
+/* Transaction i must be operation i of the history. */
+struct consistency_report txn_explain(struct arena *, const struct history_file *, const struct txn_anomaly *);
+
+/* --- txn_serial_order.c: an exact search for a strict serial order of transactions on registers --- */
+struct serial_search {
+	int64_t initial; /* what a read sees if the key was never written */
+	bool unique;     /* no value is written to a key twice */
+	bool brief;      /* a long or very concurrent history gets a budget that is linear in its length */
+};
+
+/* A read's `value` is what it saw. */
+struct consistency_report txn_serial_order(struct arena *, const struct txn *, size_t n, struct serial_search);
 
 #endif

@@ -3,8 +3,6 @@
 
 #include <stdlib.h>
 
-#include "check_causal.h"
-#include "convergence.h"
 #include "register_scan.h"
 
 enum { RELAXED_BUDGETS = 64 }; /* the work of the relaxed search, in short searches */

@@ -1,5 +1,5 @@
 /* convergence.c - the check behind eventual consistency. */
-#include "convergence.h"
+#include "consistency.h"
 
 #include "pair_index.h"
 

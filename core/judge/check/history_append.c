@@ -5,7 +5,7 @@
  * the permutations of concurrent appends that no get observes. */
 #include <stdlib.h>
 
-#include "history_models.h"
+#include "ops_file.h"
 
 enum { UNOBSERVED = -1 };
 

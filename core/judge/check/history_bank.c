@@ -1,5 +1,5 @@
 /* history_bank.c - the invariants of Jepsen's bank test. Each read returns all balances, as a map or a list. */
-#include "history_models.h"
+#include "ops_file.h"
 #include "pair_index.h"
 
 enum { CONSTANT_TOTAL, NON_NEGATIVE };

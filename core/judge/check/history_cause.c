@@ -1,5 +1,5 @@
 /* history_cause.c - adds to the reports of `dlab check` the operation that accounts for a failure. */
-#include "history_models.h"
+#include "ops_file.h"
 #include "order_cause.h"
 #include "register_scan.h"
 

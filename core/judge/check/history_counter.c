@@ -1,7 +1,7 @@
 /* history_counter.c - counters. Reads that are marked as final come after the system had time to converge, so they
  * decide `eventual` as in Maelstrom: each is the sum of the completed adds and of any that may have taken effect. */
 #include "counter_sums.h"
-#include "history_models.h"
+#include "ops_file.h"
 
 enum { UNCERTAIN_SUM_MAX = 1000000 }; /* counter_sums needs a bit for each unit */
 

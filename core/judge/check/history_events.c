@@ -1,4 +1,4 @@
-#include "history_events.h"
+#include "history_file.h"
 
 #include <ctype.h>
 #include <strings.h>

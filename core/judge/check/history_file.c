@@ -4,7 +4,6 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "history_events.h"
 #include "pair_index.h"
 #include "text.h"
 

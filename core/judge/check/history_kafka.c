@@ -5,7 +5,7 @@
  *   :f :assign  ["7" "8"]
  *   :f :crash   the client restarts as a new process */
 #include "check_kafka.h"
-#include "history_models.h"
+#include "ops_file.h"
 
 enum { COMPLETE, CONSISTENT };
 

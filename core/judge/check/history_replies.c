@@ -1,5 +1,5 @@
 /* history_replies.c - Maelstrom's `echo` and `unique-ids` workloads, in which the order of operations plays no part. */
-#include "history_models.h"
+#include "ops_file.h"
 #include "pair_index.h"
 
 const struct consistency echo_levels[] = { { "echoed", "each reply has the value that was sent" }, { 0 } };

@@ -5,7 +5,7 @@
  * operation completes before one of lower rank is invoked. */
 #include <stdlib.h>
 
-#include "history_models.h"
+#include "ops_file.h"
 #include "pair_index.h"
 
 enum { LINEARIZABLE, EVENTUAL };

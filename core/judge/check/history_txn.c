@@ -1,10 +1,9 @@
 /* history_txn.c - isolation levels of recorded transactions: Elle's list-append and rw-register workloads, and
  * Knossos's multi-register. */
-#include "history_models.h"
+#include "check_txn.h"
+#include "ops_file.h"
 #include "pair_index.h"
-#include "txn_explain.h"
 #include "txn_model.h"
-#include "txn_serial_order.h"
 
 enum { MICROS_MAX = 1000 };
 

@@ -1,7 +1,6 @@
 /* ops_file.c - the table of models, model and key inference, and the translation of recorded operations. */
 #include "ops_file.h"
 
-#include "history_models.h"
 #include "list_prefixes.h"
 
 _Static_assert(EDN_NIL == LIN_NIL, "interned values are passed to the checkers unchanged");

@@ -1,5 +1,5 @@
 /* txn_components.c - Tarjan's algorithm (1972), without recursion. */
-#include "txn_components.h"
+#include "txn_graph.h"
 
 #include <stdlib.h>
 

@@ -6,13 +6,11 @@
  * With real time: if a completed before b began and c before d, then a completed before d began or c before b. So a
  * cycle with two such edges has a shortcut, and a shortest cycle has only one. It is a path of dependencies from some
  * transaction to one that completed before the first began. */
-#include "txn_cycle.h"
+#include "txn_graph.h"
 
 #include <stdlib.h>
 
-#include "txn_components.h"
-
-/* What a path has done so far. A search visits each node (see txn_components.h) once in each state. */
+/* What a path has done so far. A search visits each node (see txn_components.c) once in each state. */
 enum state { FREE, AFTER_RW, RW_USED, STATES, FORBIDDEN = STATES };
 enum { WORK_MIN = 30000000, WORK_PER_ARC = 100 };
 

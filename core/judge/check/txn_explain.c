@@ -1,5 +1,5 @@
 /* txn_explain.c - the text for each anomaly and each kind of dependency. */
-#include "txn_explain.h"
+#include "check_txn.h"
 
 #include "txn_model.h"
 

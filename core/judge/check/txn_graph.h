@@ -6,6 +6,7 @@
 #define DLAB_TXN_GRAPH_H
 
 #include "check_txn.h"
+#include "pair_index.h"
 
 /* Completes an edge that leads to the fan: `txn` is its `to`, and `value` its `next`. */
 struct txn_target {
@@ -56,5 +57,60 @@ void txn_graph_link(struct txn_graph *, struct txn_edge);
 /* Adds a target to the open fan, and returns the `to` of an edge that reaches it and those added later. */
 uint32_t txn_graph_target(struct txn_graph *, struct txn_target);
 void txn_graph_close_fan(struct txn_graph *);
+
+/* --- the versions of registers, shared by the two files that infer their order --- */
+struct txn_version {
+	int64_t key, value;              /* value TXN_NOTHING: the initial version */
+	uint32_t txn;                    /* its writer */
+	bool written, intermediate;
+	struct txn_version *successor;   /* written by a transaction that read this version */
+	struct txn_version *next_of_key; /* a list of the key's final writes, which starts at its initial version */
+	uint32_t later[2];               /* fans of the writers of versions that follow it, or TXN_NONE */
+	uint32_t first_done, last_begun; /* by key order in real time: of its writer and its readers; or TXN_NONE */
+};
+
+struct txn_versions {
+	struct arena arena;
+	struct txn_graph *graph;
+	struct pair_index index;
+	struct txn_version *all; /* [index.n] */
+};
+
+/* The version that a micro-operation read or wrote. */
+struct txn_version *txn_version_of(struct txn_versions *, const struct txn_micro *);
+/* The last access, or the last write, to the key among the first n micro-operations; or NULL. */
+const struct txn_micro *txn_last_access(const struct txn *, size_t n, int64_t key, bool write);
+/* It is the final write of a transaction that took effect. */
+bool txn_version_installed(const struct txn_versions *, const struct txn_version *);
+
+/* Sets `later` of the written versions, assuming that each key follows the order (enum txn_order). */
+void txn_order_versions(struct txn_versions *, int order);
+
+/* --- txn_components.c: strongly connected components of the dependency graph. Every cycle lies within one --- */
+struct txn_subgraph {
+	const struct txn_graph *graph;
+	unsigned whys;    /* bit w: edges whose `why` is w belong to it */
+	bool nonadjacent; /* an rw edge cannot follow another */
+	uint32_t txns;    /* only the first so many transactions belong to it */
+};
+
+/* Each node (a transaction, or n + j for targets[j]) is two vertices: 2 * node + 1 if `nonadjacent` is set and it was
+ * entered by an rw edge, else 2 * node. Sets component[vertex], to TXN_NONE if it is on no cycle. Returns true if any
+ * vertex is on one. */
+bool txn_components(const struct txn_subgraph *, uint32_t *component);
+
+/* --- txn_cycle.c: finds a shortest cycle of a given kind in the dependency graph --- */
+/* Each kind of cycle includes those before it here: a search for TXN_G_SINGLE allows at most one rw edge. */
+struct txn_cycle_query {
+	int kind;       /* TXN_G0 to TXN_G2 */
+	int order;      /* enum txn_order: its edges are allowed too, each as one step however far it reaches */
+	size_t longest; /* unless 0: the most edges that the cycle may have */
+};
+
+/* In the arena, with the kind and order that its edges really have; NULL if there is none.
+ *
+ * Without `longest`, an existing cycle is always found. Finding the shortest can take quadratic time, so a search that
+ * has a cycle, or a `longest`, stops after work that is proportional to the graph. */
+const struct txn_anomaly *txn_shortest_cycle(struct arena *, const struct txn_graph *, struct txn_cycle_query);
 
 #endif

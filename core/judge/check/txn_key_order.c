@@ -3,7 +3,7 @@
  * with, or from a later one. */
 #include <stdlib.h>
 
-#include "txn_versions.h"
+#include "txn_graph.h"
 
 /* The installed version that the transaction read first, or else wrote; NULL unless `micro` is its first access. */
 static struct txn_version *first_version(struct txn_versions *x, const struct txn *t, size_t micro)

@@ -3,7 +3,7 @@
  * A register, unlike a list, does not reveal the order of its versions. Three rules recover part of it: the initial
  * version precedes all others, a version that a transaction read precedes the one that it then wrote, and the version
  * in a final read follows all others. txn_key_order.c adds a fourth. */
-#include "txn_versions.h"
+#include "txn_graph.h"
 
 static int64_t value_of(const struct txn_micro *m)
 {

@@ -3,7 +3,7 @@
  * The state has a word for each key, which holds the number of its current version. A long history has many keys, but
  * uses few at a time, so a key takes over the word of one that is no longer used. An operation's list has two numbers
  * for each step: its word and its version. */
-#include "txn_serial_order.h"
+#include "check_txn.h"
 
 #include <stdlib.h>
 

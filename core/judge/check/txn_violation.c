@@ -1,5 +1,5 @@
 /* txn_violation.c - picks the anomaly that shows that a history violates a model. See txn_model.h. */
-#include "txn_cycle.h"
+#include "txn_graph.h"
 #include "txn_model.h"
 
 static const struct txn_anomaly *found(struct arena *a, const struct txn_graph *g, unsigned forbids, int kind)

@@ -1,4 +1,4 @@
-#include "lab_files.h"
+#include "changes.h"
 
 #include <stdlib.h>
 

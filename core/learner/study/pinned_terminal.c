@@ -1,4 +1,4 @@
-#include "pinned_terminal.h"
+#include "study_programs.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,3 @@
-#include "stale_build.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -9,7 +8,6 @@
 #include "compare.h"
 #include "file_list.h"
 #include "files.h"
-#include "lab_files.h"
 #include "rebuild.h"
 
 enum { COARSEST_TIMESTAMP_S = 2, LONG_AGO_S = 10, RECORD_BYTES_MAX = 1 << 24 };

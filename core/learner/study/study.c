@@ -6,7 +6,6 @@
 
 #include "changes.h"
 #include "course_view.h"
-#include "lab_files.h"
 #include "workspace_labs.h"
 
 static int part_index(const struct study *s, const struct part *part)

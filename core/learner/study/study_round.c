@@ -1,10 +1,10 @@
 /* study_round.c - runs the steps of a round, in `dlab test` processes. */
 #include <stdlib.h>
 
+#include "changes.h"
 #include "code_findings.h"
 #include "exit_status.h"
 #include "compare.h"
-#include "lab_files.h"
 #include "study.h"
 #include "lesson_language.h"
 #include "verdict_text.h"

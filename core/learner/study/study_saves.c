@@ -9,10 +9,7 @@
 #include "changes.h"
 #include "compare.h"
 #include "course_view.h"
-#include "lab_files.h"
-#include "stale_build.h"
 #include "study.h"
-#include "working_folder.h"
 
 enum { INTERRUPTIONS_MAX = 3 };
 

@@ -1,4 +1,4 @@
-#include "study_text.h"
+#include "study.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "working_folder.h"
+#include "changes.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "compare.h"
-#include "lab_files.h"
 #include "text.h"
 
 enum { SCANNED_ENTRIES_MAX = 600, SHOWN_NAME_COLUMNS = 60 };

@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "guard.h"
-#include "python_command.h"
 #include "workspace.h"
 
 enum { RUNS_PER_HASH_SEEDS = 256 }; /* consecutive run seeds that share their hash seeds, and so their servers */

@@ -105,4 +105,10 @@ struct snapshot_start {
 /* The pid of the new node, a child of ours that leads its session. -1: the node needs a cold start. */
 pid_t snapshot_servers_start(struct snapshot_servers *, const struct snapshot_start *);
 
+/* --- python_command.c: recognizes a command that runs a Python script --- */
+/* For `python3 [FLAGS] SCRIPT [ARGUMENTS]`, or a script with such a #! line: the same command with "-" before the
+ * script, so that the interpreter runs its stdin instead. Owned by the caller (command_free). NULL for any other
+ * command, and for flags that the fork server does not support. */
+char **python_command_from_stdin(char *const *argv, const char *cwd);
+
 #endif

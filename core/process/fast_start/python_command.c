@@ -1,10 +1,9 @@
-#include "python_command.h"
+#include "fork_server.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base.h"
 #include "workspace.h"
 
 enum { HEAD_BYTES = 128 /* the shortest limit that Linux has had for a #! line */, SHEBANG_WORDS = 2 };

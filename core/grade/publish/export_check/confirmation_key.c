@@ -1,4 +1,4 @@
-#include "confirmations.h"
+#include "export_check.h"
 
 /* The texts that 0.8.0 hashed, which must stay exactly as they are. $1 to $4 are a doubt's `facts`, and $a and $b its
  * `former` parts. */

@@ -1,4 +1,4 @@
-#include "confirmations.h"
+#include "export_check.h"
 
 #include "grade_runs.h"
 #include "identity.h"

@@ -13,7 +13,7 @@
  * less than one sync after the reply. Beyond point 32 the distances double, so a slow node needs few more points. */
 bool play_to_crash_point(struct play *, const struct op *, int point);
 
-/* Sets a crash for the node's nth file write from now (write_counter.h), or cancels it if nth is 0. False where the
+/* Sets a crash for the node's nth file write from now (write_counter.c), or cancels it if nth is 0. False where the
  * fabric cannot do that. It needs no simulated disk, and does not wait. The node's KILL has FAULT_WRITECRASH as `arg`.
  * What the node printed before the write stays in the trace; in lockstep, the fault's `mute` discards it. */
 bool play_crash_after_write(struct play *, int node, int nth);

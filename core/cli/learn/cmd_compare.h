@@ -1,9 +1,12 @@
-/* compare_candidates.h - the passing runs that `dlab compare` can use, ordered by how much they reveal of a design. */
-#ifndef DLAB_COMPARE_CANDIDATES_H
-#define DLAB_COMPARE_CANDIDATES_H
+/* cmd_compare.h - the parts of `dlab compare`. */
+#ifndef DLAB_CMD_COMPARE_H
+#define DLAB_CMD_COMPARE_H
 
-#include "lab.h"
+#include "comparison.h"
 #include "workspace.h"
+
+/* --- compare_candidates.c: the passing runs that `dlab compare` can use, ordered by how much they reveal of a
+ * design --- */
 
 struct candidate {
 	const struct test *test;
@@ -21,5 +24,11 @@ struct candidates {
  * the choice to a test or a part; it may be NULL. */
 void candidates_find(struct candidates *, const struct workspace *, const struct lab *, const char *typed);
 void candidates_done(struct candidates *);
+
+/* --- cmd_compare_protocols.c: `dlab compare --protocols`: measures a comparison, and prints it as a table or as
+ * JSON --- */
+
+/* Returns the exit status. */
+int cmd_compare_protocols(const struct comparison *, int seeds, bool json);
 
 #endif
