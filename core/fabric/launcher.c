@@ -25,7 +25,7 @@ struct launcher {
 	bool is_distrusted;
 	struct current_run {
 		const char *cold_reason;
-		bool is_storm, confirms, wants_checkpoints;
+		bool is_storm, is_trial, confirms, wants_checkpoints;
 		struct launch_summary summary;
 	} run;
 };
@@ -102,7 +102,7 @@ void launcher_begin_run(struct launcher *l, const char *cold_reason, bool is_tri
 		return;
 	l->storms += is_storm && !is_trial;
 	bool confirms = !is_trial && failures_are_rerun() && !is_off("DLAB_CONFIRM");
-	l->run = (struct current_run){ .is_storm = is_storm, .confirms = confirms };
+	l->run = (struct current_run){ .is_storm = is_storm, .is_trial = is_trial, .confirms = confirms };
 	l->run.cold_reason = cold_reason ? cold_reason : reason_from_earlier_runs(l);
 	l->run.summary.plan.reason = l->run.cold_reason;
 }
@@ -180,6 +180,7 @@ int launcher_spawn(struct launcher *l, struct start_facts facts, const struct la
 		return child_spawn(c, node->spec, e);
 	facts.program = l->program;
 	facts.storm = l->run.is_storm ? l->storms : 0;
+	facts.is_trial = l->run.is_trial;
 	facts.cold_reason = l->run.cold_reason;
 	memcpy(facts.refusal, l->turned_off, sizeof facts.refusal);
 	struct start_plan plan = start_plan_choose(&facts);

@@ -46,6 +46,7 @@ static const struct row {
 	{ { HOSTED, SANDBOX }, "cold", "directed tests" },
 	{ { HOSTED, SANDBOX, .storm = 5 }, "cold", "first storms" },
 	{ { HOSTED, SANDBOX, .storm = 6 }, "host", NULL },
+	{ { HOSTED, SANDBOX, .is_trial = true }, "host", NULL },
 	{ { HOSTED, SANDBOX, DISK, .storm = 6 }, "cold", "virtual time" },
 	{ { HOSTED, .isolation = ISOLATION_USER }, "cold", "directed tests" },
 	{ { HOSTED, .isolation = ISOLATION_USER, .storm = 6 }, "host", NULL },

@@ -26,7 +26,7 @@ static struct start_plan unless_refused(const struct start_facts *f, enum start_
 /* A host resets itself, so an untrusted node could keep its memory in one. The cold runs fail a node that needs to. */
 static struct start_plan untrusted_host(const struct start_facts *f)
 {
-	if (f->storm <= COLD_STORMS)
+	if (f->storm <= COLD_STORMS && !f->is_trial)
 		return cold("in grading, the directed tests and the first storms use new processes");
 	return unless_refused(f, START_HOST, NULL);
 }

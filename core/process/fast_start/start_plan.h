@@ -24,6 +24,7 @@ struct start_facts {
 	enum start_isolation isolation;
 	int node;
 	unsigned storm; /* the run's number among the worker's storms, from 1; 0 in a directed test */
+	bool is_trial;  /* a step of a search, which decides no grade */
 	bool has_disk, has_sockets, has_rough_clock;
 	const char *cold_reason;            /* why the whole run must start cold; or NULL */
 	const char *refusal[START_METHODS]; /* why that method could not start this node; or NULL */
