@@ -1,0 +1,36 @@
+/* line_change.h - the one-line changes of a node's code, and probes that show when a change would take effect.
+ *
+ * A change gives a condition a fixed value, or removes a statement. It cannot matter before the condition has the other
+ * value, or the statement runs. So one instrumented build tells which changes matter in which tests (the "infection"
+ * of mutation testing: Just, Ernst and Fraser, ISSTA 2014). */
+#ifndef DLAB_LINE_CHANGE_H
+#define DLAB_LINE_CHANGE_H
+
+#include "source_file.h"
+
+enum { CHANGES_MAX = 2000 };
+/* A probe prints this to stderr, and the number of its change, the first time that the change would take effect. */
+#define PROBE_MARK "dlab-probe "
+
+struct line_change {
+	const struct source_file *file;
+	int line, function;     /* from 0 */
+	size_t from, to;        /* the condition or statement, as offsets in the file */
+	bool is_statement;
+	bool value;             /* that the condition gets */
+	bool is_storage;        /* it removes a save or a load */
+	const char *shown;      /* the new line; "" if it is removed */
+	const char *compiled;   /* the new line as it is built */
+	int rank;               /* higher: more likely to make a good question */
+};
+
+struct line_changes {
+	struct line_change *change; /* by file and position */
+	size_t n, cap;
+};
+
+struct line_changes line_changes_find(struct arena *, const struct source_files *);
+/* Appends the file's text with a probe for each of its changes. */
+void line_changes_add_probes(struct buf *, const struct line_changes *, const struct source_file *);
+
+#endif
