@@ -3,10 +3,10 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "changes.h"
 #include "compare.h"
 #include "file_list.h"
 #include "files.h"
-#include "lab_files.h"
 #include "run_command.h"
 
 enum { SOURCE_BYTES_MAX = 256 << 10, WORD_MAX = 32 };
