@@ -383,6 +383,7 @@ int rerun_open_free(struct rerun *a, const struct workspace *w, const char *path
 	}
 	a->spec.nodes = store_lanes(r)->nodes;
 	a->spec.first = store_lanes(r)->first;
+	a->spec.box = store_meta_get(r, STORE_BOX).s != NULL;
 	a->spec.argv = a->argv;
 	a->spec.cwd = a->cwd;
 	return 0;

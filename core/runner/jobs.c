@@ -376,11 +376,14 @@ int jobs_run_one(struct run_spec *spec, struct result *r, struct err *e,
 		return -1;
 	spec->marker = marker;
 	spec->guard = guard;
+	spec->boxes = spec->box ? boxes_new(guard) : NULL;
 	spec->core = spec->fabric->deterministic ? sched_getcpu() : -1;
 	spec->must_repeat = reruns_confirm;
 	int rc = run_test_with(spec, r, e, keep, ctx);
 	reruns_make(RERUN_COMPARE, &(struct rerun_case){ .spec = spec, .result = r });
+	boxes_free(spec->boxes);
 	guard_end(marker, guard);
+	spec->boxes = NULL;
 	spec->marker = NULL;
 	spec->guard = NULL;
 	return rc;

@@ -37,6 +37,19 @@ int scenario_error(const struct scenario *s, int line, struct err *e, const char
 	return -1;
 }
 
+void scenario_use_sound_node(struct scenario *s, const struct scenario *puzzle)
+{
+	bool is_folder = puzzle->twin && puzzle->command;
+	bool is_file = puzzle->twin && !is_folder && strcmp(puzzle->twin, "reference") != 0;
+	s->path = puzzle->path;
+	s->node = is_file ? puzzle->twin : puzzle->correct;
+	s->command = is_folder ? puzzle->command : NULL;
+	s->folder = is_folder ? puzzle->twin : puzzle->folder;
+	s->sandbox = puzzle->sandbox;
+	s->line[SETTING_NODE] = puzzle->line[puzzle->twin ? SETTING_TWIN : SETTING_CORRECT];
+	s->line[SETTING_FOLDER] = puzzle->line[is_folder ? SETTING_TWIN : SETTING_FOLDER];
+}
+
 void scenario_print_option(struct buf *b, const char *path)
 {
 	struct buf quoted = BUF_EMPTY;
@@ -271,6 +284,8 @@ static int parse_action(struct parser *p, struct slice line, struct scenario_act
 	bool is_time_limit = slice_is(word, "timeout") && line.n && isdigit((unsigned char)line.s[0]);
 	if (is_time_limit || (a->kind != ACTION_FAULT && (setting_find(word) >= 0 || is_step_key(word))))
 		return err_set(e, "a colon is missing after \"%.*s\"", QUOTED(word));
+	if (slice_is(word, "load") && p->s->twin)
+		return err_set(e, "a puzzle with a twin does not allow load");
 	if (slice_is(word, "load") && slice_is(line, "on")) /* at the prompt, it would choose a test */
 		a->text = "load on " RUN_LOAD_EXAMPLES;
 	if (a->kind == ACTION_FAULT && !run_is_live_only(word))
@@ -322,6 +337,24 @@ static int parse_line(struct parser *p, struct slice line, struct err *e)
 	return 0;
 }
 
+/* The marked lines after `code:`. */
+static int parse_code(struct scenario *s, struct line_reader *reader, struct err *e)
+{
+	for (struct line_reader next = *reader; code_listing_add(&s->code, &s->arena, syntax_take_raw_line(&next));)
+		*reader = next;
+	code_listing_dedent(&s->code);
+	return s->code.n ? 1 : err_set(e, "the lines after `code:` begin with |, or with -, + or > if they are changed");
+}
+
+static int check_twin(struct parser *p, struct err *e)
+{
+	const struct scenario *s = p->s;
+	if (!s->twin || (s->goal && (s->node || s->command)))
+		return 0;
+	p->line = s->line[SETTING_TWIN];
+	return err_set(e, "a twin belongs to a puzzle, which has a `goal:`, and a flawed `node:` or `command:`");
+}
+
 static int parse_lines(struct parser *p, struct slice text, struct err *e)
 {
 	struct line_reader reader = { .rest = text };
@@ -331,6 +364,8 @@ static int parse_lines(struct parser *p, struct slice text, struct err *e)
 		p->line = reader.number;
 		if (rc > 0 && parse_line(p, buf_as_slice(&reader.line), e) != 0)
 			rc = -1;
+		if (rc > 0 && p->s->line[SETTING_CODE] == p->line)
+			rc = parse_code(p->s, &reader, e);
 	} while (rc > 0);
 	buf_done(&reader.line);
 	if (rc < 0)
@@ -340,7 +375,7 @@ static int parse_lines(struct parser *p, struct slice text, struct err *e)
 	if (!p->s->steps_n)
 		begin_untitled_step(p);
 	finish_step(p);
-	return 0;
+	return check_twin(p, e);
 }
 
 struct scenario *scenario_parse(const char *path, struct slice text, struct err *e)

@@ -6,6 +6,7 @@
 #define DLAB_SCENARIO_H
 
 #include "arena.h"
+#include "code_listing.h"
 #include "label_list.h"
 #include "lanes.h"
 
@@ -71,7 +72,8 @@ enum scenario_setting {
 	SETTING_SCENARIO, SETTING_TITLE, SETTING_SUMMARY, SETTING_LAB, SETTING_NODES, SETTING_NODE, SETTING_COMMAND,
 	SETTING_FOLDER, SETTING_SOCKETS, SETTING_FIRST, SETTING_LATENCY, SETTING_SEED, SETTING_SPEED, SETTING_ORDER,
 	SETTING_NAME, SETTING_POINTS, SETTING_CLIENTS, SETTING_RATE, SETTING_DURATION, SETTING_RUNS, SETTING_DISK,
-	SETTING_SET, SETTING_FROM, SETTING_AT, SETTING_CORRECT, SETTINGS
+	SETTING_SET, SETTING_FROM, SETTING_AT, SETTING_CORRECT, SETTING_TWIN, SETTING_SANDBOX, SETTING_RULE,
+	SETTING_STORY, SETTING_CODE, SETTINGS
 };
 
 /* All strings and arrays are in the arena. A setting that the file lacks has its default, or else NULL or 0. */
@@ -86,6 +88,11 @@ struct scenario {
 	const char *goal, *hint; /* of a puzzle, with their variables; NULL for any other scenario */
 	size_t goal_step;   /* its commands, and the later steps, are the solution */
 	const char *correct; /* a puzzle's node without the flaw, as in `node`; NULL: the lab's reference */
+	const char *twin;   /* the same, if attack.h judges the puzzle: a file, "reference", or `command`'s folder */
+	const char *rule;   /* the property that its solution breaks */
+	const char *story;  /* paragraphs, one to a line */
+	struct code_listing code;
+	bool sandbox;
 	char **command;     /* ended by NULL */
 	bool sockets;
 	bool disk;          /* nodes have simulated disks: by the setting, or because a fault needs them */
@@ -106,6 +113,8 @@ struct scenario {
 /* `text` is UTF-8. `path` is for errors and the default name. NULL and an error. */
 struct scenario *scenario_parse(const char *path, struct slice text, struct err *);
 void scenario_free(struct scenario *);
+/* Makes a scenario start the puzzle's node without the flaw. It then borrows from the puzzle. */
+void scenario_use_sound_node(struct scenario *, const struct scenario *puzzle);
 /* Appends " --scenario PATH", quoted for a shell. */
 void scenario_print_option(struct buf *, const char *path);
 /* Sets an error that names the line; line 0 means the line of the format version. Returns -1. */

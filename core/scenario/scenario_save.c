@@ -196,6 +196,7 @@ static void add_settings(struct buf *out, const struct recording *r, const char 
 		buf_str(out, "clients: 0\n"); /* as a test, it must repeat this run, and not add the lab's workload */
 	buf_str(out, r->lanes->first == 0 ? "first: 0\n" : "");
 	buf_str(out, r->disk ? "disk: yes\n" : "");
+	buf_str(out, r->sandbox ? "sandbox: yes\n" : "");
 	buf_str(out, r->sockets ? "sockets: yes\n" : "");
 }
 

@@ -27,7 +27,7 @@ struct recording {
 	const char *cwd;
 	uint64_t seed;
 	int64_t latency_ns; /* 0: the default network */
-	bool sockets, disk;
+	bool sockets, disk, sandbox;
 	bool servers;       /* the nodes are the lab's own servers */
 	bool is_simulated;  /* so the file needs exact times */
 	struct request_waits waits; /* other requests are saved with `send` */

@@ -7,7 +7,7 @@
 #include "node_settings.h"
 #include "scenario_syntax.h"
 
-enum { NAME_MAX_BYTES = 40, TITLE_MAX_BYTES = 200, LATENCY_MAX_MS = 600000, LAST = 1000000 };
+enum { NAME_MAX_BYTES = 40, TITLE_MAX_BYTES = 200, STORY_MAX_BYTES = 4000, LATENCY_MAX_MS = 600000, LAST = 1000000 };
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
 
@@ -18,7 +18,8 @@ static const char *const keys[SETTINGS] = {
 	[SETTING_SPEED] = "speed", [SETTING_ORDER] = "order", [SETTING_NAME] = "name", [SETTING_POINTS] = "points",
 	[SETTING_CLIENTS] = "clients", [SETTING_RATE] = "rate", [SETTING_DURATION] = "duration", [SETTING_RUNS] = "runs",
 	[SETTING_DISK] = "disk", [SETTING_SET] = "set", [SETTING_FROM] = "from", [SETTING_AT] = "at",
-	[SETTING_CORRECT] = "correct",
+	[SETTING_CORRECT] = "correct", [SETTING_TWIN] = "twin", [SETTING_SANDBOX] = "sandbox", [SETTING_RULE] = "rule",
+	[SETTING_STORY] = "story", [SETTING_CODE] = "code",
 };
 
 int setting_find(struct slice key)
@@ -122,6 +123,12 @@ static int parse_node_settings(const char *text, const char **out, struct err *e
 	return rc;
 }
 
+static int add_to_story(struct scenario *s, const char *text, struct err *e)
+{
+	s->story = s->story ? arena_printf(&s->arena, "%s\n%s", s->story, text) : text;
+	return strlen(s->story) <= STORY_MAX_BYTES ? 0 : err_set(e, "the text is longer than %d bytes", STORY_MAX_BYTES);
+}
+
 static int parse_value(struct scenario *s, enum scenario_setting setting, struct slice value, struct err *e)
 {
 	const char *text = arena_copy(&s->arena, value).s;
@@ -133,6 +140,11 @@ static int parse_value(struct scenario *s, enum scenario_setting setting, struct
 	case SETTING_NAME: return parse_name(text, &s->name, e);
 	case SETTING_NODE: s->node = text; return 0;
 	case SETTING_CORRECT: s->correct = text; return 0;
+	case SETTING_TWIN: s->twin = text; return 0;
+	case SETTING_SANDBOX: return parse_yes_no(value, &s->sandbox, e);
+	case SETTING_RULE: return parse_title(text, &s->rule, e);
+	case SETTING_STORY: return add_to_story(s, text, e);
+	case SETTING_CODE: s->code.title = text; return 0;
 	case SETTING_FOLDER: s->folder = text; return 0;
 	case SETTING_SET: return parse_node_settings(text, &s->set, e);
 	case SETTING_FROM: s->from = text; return 0;
@@ -157,10 +169,10 @@ static int parse_value(struct scenario *s, enum scenario_setting setting, struct
 int setting_parse(struct scenario *s, enum scenario_setting setting, struct slice value, struct err *e)
 {
 	bool free_text = setting == SETTING_TITLE || setting == SETTING_SUMMARY || setting == SETTING_FOLDER ||
-		setting == SETTING_FROM;
+		setting == SETTING_FROM || setting == SETTING_TWIN || setting == SETTING_STORY || setting == SETTING_CODE;
 	if (!free_text)
 		value = syntax_strip_comment(value);
-	if (s->line[setting])
+	if (s->line[setting] && setting != SETTING_STORY)
 		return err_set(e, "%s is already set in line %d", keys[setting], s->line[setting]);
 	if (!value.n)
 		return err_set(e, "%s needs a value", keys[setting]);
@@ -168,5 +180,7 @@ int setting_parse(struct scenario *s, enum scenario_setting setting, struct slic
 		return err_wrap(e, "%s", keys[setting]);
 	if (s->from && s->set)
 		return err_set(e, "the run of `from:` has its own settings");
+	if (s->twin && (s->correct || s->from))
+		return err_set(e, "a puzzle with a twin takes no %s", s->correct ? "`correct:`" : "`from:`");
 	return s->node && s->command ? err_set(e, "give either node or command, not both") : 0;
 }

@@ -11,7 +11,7 @@ enum { NO_BREAK_SPACE = 0xa0, BYTE_ORDER_MARK = 0xfeff, DOS_END_OF_FILE = 0x1a, 
 /* --- lines --- */
 
 /* A line ends with LF, CRLF or CR. */
-static struct slice take_physical_line(struct line_reader *r)
+struct slice syntax_take_raw_line(struct line_reader *r)
 {
 	struct slice line = { r->rest.s, 0 };
 	while (line.n < r->rest.n && line.s[line.n] != '\n' && line.s[line.n] != '\r')
@@ -53,7 +53,7 @@ int syntax_next_line(struct line_reader *r, struct err *e)
 	r->line.n = 0;
 	while (r->rest.n && rc == 0) {
 		part.n = 0;
-		rc = add_characters(&part, take_physical_line(r), e);
+		rc = add_characters(&part, syntax_take_raw_line(r), e);
 		if (!r->line.n || rc != 0)
 			r->number = r->lines_read;
 		struct slice text = line_trim(buf_as_slice(&part));

@@ -17,6 +17,8 @@ struct line_reader {
 /* Reads the next line that is neither blank nor a comment, joined with the lines that continue it. Returns 1, or 0 at
  * the end, or -1 and an error. */
 int syntax_next_line(struct line_reader *, struct err *);
+/* Removes the next line as it is, without its line break. */
+struct slice syntax_take_raw_line(struct line_reader *);
 /* Removes a comment from the end: it starts with a # after a blank, outside quotes. */
 struct slice syntax_strip_comment(struct slice);
 /* Splits "key: value". False if the line has another form. */

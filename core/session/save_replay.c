@@ -48,7 +48,7 @@ static int replay_as_test(struct replay *r, struct result *result, struct err *e
 {
 	struct test test;
 	struct run_spec spec = { .lab = scenario_test_make(r->scenario, &test, e), .test = &test, .fabric = &fabric_sim,
-		.argv = r->live->argv, .cwd = r->live->cwd, .seed = 1, .first = 1 };
+		.argv = r->live->argv, .cwd = r->live->cwd, .box = r->live->box, .seed = 1, .first = 1 };
 	return spec.lab ? jobs_run_one(&spec, result, e, NULL, NULL) : -1;
 }
 

@@ -10,6 +10,7 @@
  *   "violation"  a verdict (verdict_text.h), with these further members:
  *       "seq", "t_ns"   of the event that has completed it
  *       "check"         the `rules` of the check that has found it
+ *       "safety"        false for a rule of another kind, such as a reply's format
  *       "accused"       the names of the nodes involved
  *       "evidence"      [seq]
  *       "assumption"    how the run has left the lesson's fault model, if it has

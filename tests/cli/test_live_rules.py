@@ -225,7 +225,7 @@ class Puzzles(LiveTest):
         with self.dashboard("demo", "puzzle-ids") as terminal:
             terminal.wait("h gives a hint")
             terminal.press("K", "u", "u", "NPage")
-            terminal.wait("PgDn plays a solution")
+            terminal.wait("h again plays a solution")
             terminal.press("NPage")
             terminal.wait("n1 has issued n1-1")
             terminal.press("NPage")

@@ -2,16 +2,19 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "app.h"
 #include "cmd.h"
+#include "demo_attack.h"
 #include "demo_place.h"
 #include "demo_session.h"
 #include "demo_transcript.h"
 #include "files.h"
 #include "record.h"
 #include "scenario_files.h"
+#include "text.h"
 #include "theme.h"
 
 extern const struct command cmd_demo;
@@ -131,6 +134,46 @@ static int play_without_screen(const struct scenario *d, const struct demo_clust
 	return rc;
 }
 
+/* Prints the outcome. With `check`, the rule that is broken must be the puzzle's. */
+static int judge_stored_attack(const struct scenario *d, const char *path, bool check, struct err *e)
+{
+	struct attack_result result;
+	struct buf text = BUF_EMPTY;
+	struct source *source = source_open(path, e);
+	int rc = source ? demo_judge_attack(d, source, &result, e) : -1;
+	source_close(source);
+	if (rc != 0)
+		return -1;
+	text_add(&text, slice_of(result.text), SIZE_MAX, false);
+	printf("%s\n", buf_cstr(&text));
+	buf_done(&text);
+	if (result.outcome != ATTACK_WON)
+		return EXIT_FAILED;
+	if (!check || !d->rule || strncasecmp(result.rule, d->rule, strlen(d->rule)) == 0)
+		return EXIT_PASSED;
+	scenario_error(d, d->line[SETTING_RULE], e, "the solution breaks a different rule: %s", result.rule);
+	return EXIT_FAILED;
+}
+
+/* The solution needs a new cluster, because the player may have changed this one. */
+static int play_puzzle_without_screen(const struct scenario *d, const struct demo_cluster *cluster, bool check,
+	enum puzzle_part part, struct err *e)
+{
+	struct demo_session s;
+	bool wants_solution = false;
+	int rc = session_open(&s, d, cluster, true, e);
+	if (rc == 0 && check) /* a saved run has no conditions for its captions */
+		rc = session_play_all(&s, !d->line[SETTING_CLIENTS], e);
+	else if (rc == 0)
+		rc = transcript_of_puzzle(&s, part, &wants_solution, e);
+	if (rc == EXIT_PASSED && !wants_solution)
+		rc = judge_stored_attack(d, s.path, check, e);
+	session_close(&s);
+	if (rc != EXIT_PASSED || !wants_solution)
+		return rc;
+	return play_puzzle_without_screen(d, cluster, false, PUZZLE_PART_SOLUTION, e) < 0 ? -1 : EXIT_FAILED;
+}
+
 /* What the demo waits for that no lesson asks of a node; or NULL. */
 static const char *bundled_feature(const struct scenario *d)
 {
@@ -166,8 +209,13 @@ static int play(const struct scenario *d, const struct options *o, char *const *
 	struct demo_cluster cluster;
 	if (o->notes)
 		return all_notes(d);
+	if (d->twin && (command || !is_sim(o)))
+		return cmd_usage(&cmd_demo, "this puzzle compares two runs on sim, so it takes no --fabric or command");
+	bool lacks_screen = o->check || o->plain || !app_can_draw();
 	int rc = demo_cluster_init(&cluster, d, o->fabric, (uint64_t)(o->seed < 0 ? d->seed : o->seed), command, &e);
-	if (rc == 0 && (o->record.file || o->check || o->plain || !app_can_draw()))
+	if (rc == 0 && d->twin && lacks_screen && !o->record.file)
+		rc = play_puzzle_without_screen(d, &cluster, o->check, o->automatic ? PUZZLE_PART_ALL : PUZZLE_PART_ATTACK, &e);
+	else if (rc == 0 && (o->record.file || lacks_screen))
 		rc = play_without_screen(d, &cluster, o, &e);
 	else if (rc == 0)
 		rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster.words, .cwd = cluster.cwd, .demo = d,
@@ -300,7 +348,7 @@ const struct command cmd_demo = {
 		"FILE is a scenario of your own (see `dlab guide scenarios`) or a recorded run (.db).\n"
 		"COMMAND replaces the demo's node.\n"
 		"On sim, a seed gives the same run in the dashboard, with --plain and in a recording.\n"
-		"Exit status: 0, or 1 if an expected event did not happen in time.",
+		"Exit status: 0, or 1 if an expected event did not happen in time, or a puzzle with a twin was not solved.",
 	.completes = "@demos @files",
 	.options = options,
 	.run = run,

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "node_steps.h"
+#include "scenario.h"
 
 static int check_run(const char *path, struct err *e)
 {
@@ -15,6 +16,8 @@ static int check_run(const char *path, struct err *e)
 /* The verdict stands for the event that it cites; a fault or a note, for the selected node's last input. */
 int debugger_run(struct terminal *term, struct dash *d, struct err *e)
 {
+	if (d->demo && d->demo->sandbox)
+		return err_set(e, "these nodes run in the sandbox, where there is no debugger");
 	if (check_run(source_path(d->source), e) != 0)
 		return -1;
 	const struct lanes *lanes = source_lanes(d->source);

@@ -5,12 +5,15 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "attack.h"
+#include "demo_clock.h"
 #include "demo_frames.h"
 #include "demo_place.h"
 #include "live_report.h"
 #include "node_steps.h"
 #include "performance.h"
 #include "rows.h"
+#include "run_command.h"
 #include "text.h"
 
 enum { WIDTH = 160 };
@@ -95,7 +98,11 @@ static void print_violation(struct transcript *t)
 	if (!violation || t->has_named_violation || (uint64_t)json_get_int(violation, "seq", 0) > t->printed)
 		return;
 	struct buf text = BUF_EMPTY;
-	violation_print_summary(&text, violation);
+	json_t *shown = json_deep_copy(violation);
+	if (t->session && t->session->run.demo->twin) /* the twin decides whether there is an excuse */
+		json_object_del(shown, "assumption");
+	violation_print_summary(&text, shown);
+	json_decref(shown);
 	print_line(t, buf_cstr(&text));
 	t->has_named_violation = true;
 	buf_done(&text);
@@ -181,6 +188,95 @@ static void warn(struct transcript *t, struct demo_run *r)
 	if (!t->automatic && hear_presenter(t))
 		demo_go(r);
 }
+
+/* --- a puzzle with a twin --- */
+
+static void print_listing(const struct scenario *s)
+{
+	if (s->code.title)
+		printf("\n%s\n", s->code.title);
+	for (const struct code_line *l = s->code.line; l < s->code.line + s->code.n; l++)
+		printf("  %c %*s%s\n", l->mark == CODE_CONTEXT ? ' ' : (int)l->mark, l->indent, "", l->text);
+	if (s->story)
+		printf("\n%s\n", s->story);
+}
+
+/* The run reports a later time only once it has carried out the line. */
+static void send_attack(struct transcript *t, const char *line)
+{
+	struct demo_session *s = t->session;
+	struct err e = { "" };
+	if (attack_check_command(slice_of(line), &e) != 0) {
+		print_line(t, e.text);
+		return;
+	}
+	size_t said = strlen(live_words(s->live));
+	session_interfere(s, line);
+	live_time_exactly(s->live, live_granted_ns(s->live) + 1);
+	s->ended = !demo_catch_up(s->live, s->source, INT64_MAX);
+	s->ended |= live_over(s->live);
+	print_events(t, source_count(s->source));
+	fputs(live_words(s->live) + said, stdout);
+	print_violation(t);
+}
+
+/* Until the input has an empty line or ends. True if the player asks for the solution. */
+static bool hear_attack(struct transcript *t)
+{
+	const struct demo_run *r = &t->session->run;
+	struct buf hint = BUF_EMPTY;
+	char *line = NULL;
+	size_t room = 0;
+	int hints = 0;
+	variables_expand(&hint, &r->variables, &r->demo->lanes, r->demo->hint);
+	printf("Type commands as in `dlab run`, and then an empty line. h gives a hint.\n");
+	while (hints < 2 && !t->session->ended && fflush(stdout) == 0 && getline(&line, &room, stdin) > 0) {
+		line[strcspn(line, "\r\n")] = '\0';
+		struct slice typed = line_trim(slice_of(line));
+		if (!typed.n || slice_is(typed, "quit"))
+			break;
+		if (!slice_is(typed, "h"))
+			send_attack(t, line);
+		else if (++hints == 1)
+			printf("Hint: %s (h again plays a solution.)\n", buf_cstr(&hint));
+	}
+	free(line);
+	buf_done(&hint);
+	return hints == 2;
+}
+
+int transcript_of_puzzle(struct demo_session *s, enum puzzle_part part, bool *wants_solution, struct err *e)
+{
+	struct transcript t;
+	struct demo_run *r = &s->run;
+	size_t goal = r->demo->goal_step;
+	transcript_init(&t, s->source, false);
+	t.session = s;
+	for (size_t told = part == PUZZLE_PART_SOLUTION ? goal + 1 : 0; !s->ended; session_advance(s)) {
+		s->echo = (size_t)r->step >= goal;
+		if (told <= goal || s->echo)
+			print_events(&t, r->seen);
+		else
+			t.printed = r->seen;
+		print_violation(&t);
+		if (told == goal && s->echo)
+			print_listing(r->demo);
+		if (told <= (size_t)r->step)
+			print_step(&t, &r->script, told++, r->demo->steps_n);
+		if (part == PUZZLE_PART_ATTACK && s->echo) {
+			*wants_solution = hear_attack(&t);
+			r->phase = s->ended ? r->phase : DEMO_OVER;
+		}
+		if (r->phase == DEMO_SAYING)
+			demo_go(r);
+		if (!session_continues(s))
+			break;
+	}
+	transcript_done(&t);
+	return session_finish(s, e);
+}
+
+/* --- demos --- */
 
 int transcript_of_session(struct demo_session *s, bool automatic, struct err *e)
 {

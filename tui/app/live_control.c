@@ -349,6 +349,9 @@ int control_send(struct live_control *c, const char *line, struct err *e)
 	bool is_step = strcmp(line, "step") == 0;
 	if (presenter_replays(c->presenter))
 		return err_set(e, "a recorded demo cannot be changed");
+	if (c->puzzle.scenario && c->puzzle.scenario->twin && attack_check_command(slice_of(line), e) != 0)
+		return -1;
+	c->dash->listing = LISTING_STRIP;
 	if (!c->live && (!c->parked || is_step))
 		return err_set(e, "the live run has ended");
 	if (c->live && sharing_is_command(line))

@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "demo_attack.h"
 #include "demo_cluster.h"
+#include "exit_status.h"
 #include "failure_screen.h"
 #include "live_control.h"
 #include "scenario_files.h"
@@ -18,9 +20,36 @@ void puzzle_done(struct puzzle *z)
 	*z = (struct puzzle){ 0 };
 }
 
-static bool is_solved(const struct dash *d)
+int puzzle_status(const struct puzzle *z)
 {
-	return failure_violation(d) && !json_get(failure_violation(d), "assumption");
+	return z->scenario && z->scenario->twin && !z->was_solved ? EXIT_FAILED : EXIT_PASSED;
+}
+
+static bool is_solved(const struct live_control *c)
+{
+	const json_t *violation = failure_violation(c->dash);
+	if (c->puzzle.scenario->twin)
+		return violation && c->puzzle.result.outcome == ATTACK_WON;
+	return violation && !json_get(violation, "assumption");
+}
+
+/* A run has only one violation, and each undo begins a new run. */
+static void ask_twin(struct live_control *c)
+{
+	struct puzzle *z = &c->puzzle;
+	struct dash *d = c->dash;
+	struct err e = { "" };
+	if (!z->scenario->twin || !failure_violation(d) || z->judged_run == c->stores)
+		return;
+	z->judged_run = c->stores;
+	d->playing = false;
+	dash_say(d, false, "Repeating your commands on %s...", attack_twin_name(z->scenario));
+	c->redraw(c->ctx);
+	d->message[0] = '\0';
+	if (demo_judge_attack(z->scenario, d->source, &z->result, &e) == 0)
+		return;
+	z->result.outcome = ATTACK_UNDECIDED;
+	snprintf(z->result.text, sizeof z->result.text, "Your commands could not be repeated: %.800s.", e.text);
 }
 
 /* --- the replay --- */
@@ -51,10 +80,7 @@ static int start_replay(struct live_control *c, struct err *e)
 	struct scenario *replay = record_attack(c, e);
 	if (!replay)
 		return -1;
-	replay->path = z->scenario->path;
-	replay->node = z->scenario->correct;
-	replay->folder = z->scenario->folder;
-	replay->command = NULL;
+	scenario_use_sound_node(replay, z->scenario);
 	replay->actions[replay->actions_n - 1].ns += AFTERMATH_MS * NS_PER_MS; /* a saved run ends with a wait */
 	replay->speed = fmax(replay->speed, round((double)dash_present_ns(c->dash) / (double)NS_PER_S / REPLAY_MOST_S));
 	int rc = demo_cluster_init(&cluster, replay, "sim", (uint64_t)replay->seed, NULL, e);
@@ -80,12 +106,13 @@ static int start_solution(struct live_control *c, struct err *e)
 	if (c->dash->narration.branch && control_return(c, e) != 0)
 		return -1;
 	c->puzzle.stage = PUZZLE_SOLUTION;
+	c->dash->listing = LISTING_STRIP;
 	c->dash->message[0] = '\0';
 	presenter_key(c->presenter, 1);
 	return 0;
 }
 
-/* The first PgDn only gives the hint, so that one key cannot spoil the puzzle. */
+/* The first h or PgDn only gives the hint, so that one key cannot spoil the puzzle. */
 bool puzzle_key(struct live_control *c, int by)
 {
 	struct puzzle *z = &c->puzzle;
@@ -95,9 +122,9 @@ bool puzzle_key(struct live_control *c, int by)
 	int rc = 0;
 	if (!z->scenario)
 		return false;
-	if (z->stage == PUZZLE_ATTACK && (by == 0 || (by > 0 && !z->shows_hint)))
+	if (z->stage == PUZZLE_ATTACK && by >= 0 && !z->shows_hint)
 		z->shows_hint = true;
-	else if (z->stage == PUZZLE_ATTACK && by > 0)
+	else if (z->stage == PUZZLE_ATTACK && by >= 0)
 		rc = start_solution(c, &e);
 	else if (by > 0 && (z->stage == PUZZLE_SOLVED || solution_is_over))
 		rc = start_replay(c, &e);
@@ -123,11 +150,16 @@ static void caption_attack(struct live_control *c)
 	struct puzzle *z = &c->puzzle;
 	const struct demo_run *r = &c->presenter->run;
 	char *goal = xasprintf("Goal: %s%s", z->scenario->goal, z->shows_hint ? "" : " (h gives a hint.)");
-	char *hint = xasprintf("Hint: %s (PgDn plays a solution.)", z->scenario->hint);
+	char *hint = xasprintf("Hint: %s (h again plays a solution.)", z->scenario->hint);
 	print_text(z->say, r, z->shows_hint ? goal : z->scenario->steps[r->step].caption);
 	print_text(z->gate, r, z->shows_hint ? hint : goal);
-	if (failure_violation(c->dash))
+	if (failure_violation(c->dash) && z->scenario->twin) {
+		snprintf(z->say, sizeof z->say, "%s", z->result.text);
+		snprintf(z->gate, sizeof z->gate, "u undoes the last action, and r restarts.%s",
+			z->result.outcome == ATTACK_REAL_BUG ? " S saves this attack as a test." : "");
+	} else if (failure_violation(c->dash)) {
 		print_text(z->gate, r, "An attack outside the fault model does not count. u undoes the last action.");
+	}
 	free(goal);
 	free(hint);
 }
@@ -135,8 +167,27 @@ static void caption_attack(struct live_control *c)
 static void caption_success(struct live_control *c)
 {
 	struct puzzle *z = &c->puzzle;
-	snprintf(z->say, sizeof z->say, "Solved: %.300s.", json_text(failure_violation(c->dash), "seen"));
-	snprintf(z->gate, sizeof z->gate, "PgDn repeats your attack on correct nodes. S saves it as a test.");
+	const struct scenario *s = z->scenario;
+	char *text = xasprintf("%s %s", z->result.text, s->steps[s->steps_n - 1].note);
+	if (s->twin)
+		print_text(z->say, &c->presenter->run, text);
+	else
+		snprintf(z->say, sizeof z->say, "Solved: %.300s.", json_text(failure_violation(c->dash), "seen"));
+	free(text);
+	snprintf(z->gate, sizeof z->gate, "PgDn repeats your attack on correct nodes. S saves it as a test. q quits.");
+	z->was_solved = true;
+}
+
+/* The goal's caption says nothing about the solution's first commands. */
+static void caption_solution(struct live_control *c)
+{
+	struct puzzle *z = &c->puzzle;
+	struct buf text = BUF_EMPTY;
+	buf_str(&text, "A solution: ");
+	demo_print_commands(&text, z->scenario, z->scenario->goal_step);
+	print_text(z->say, &c->presenter->run, buf_cstr(&text));
+	c->dash->narration.say = z->say;
+	buf_done(&text);
 }
 
 static void caption_end_of_replay(struct live_control *c)
@@ -148,7 +199,8 @@ static void caption_end_of_replay(struct live_control *c)
 		snprintf(z->say, sizeof z->say, "The correct nodes got the same commands, and broke no rule. %s", last->note);
 	else
 		snprintf(z->say, sizeof z->say, "These nodes have broken a rule too.");
-	snprintf(z->gate, sizeof z->gate, "The end. q quits, and `dlab demo` lists the other puzzles.");
+	snprintf(z->gate, sizeof z->gate, "The end. q quits%s.",
+		z->scenario->command ? "" : ", and `dlab demo` lists the other puzzles");
 }
 
 /* --- time --- */
@@ -179,6 +231,8 @@ static void hand_over(struct live_control *c)
 	c->dash->playing = false;
 	c->dash->follow = true;
 	c->dash->message[0] = '\0';
+	c->dash->listing = c->puzzle.has_begun ? LISTING_STRIP : LISTING_OPEN;
+	c->puzzle.has_begun = true;
 }
 
 bool puzzle_holds_time(const struct live_control *c)
@@ -208,12 +262,13 @@ static void follow_attack(struct live_control *c)
 		hand_over(c);
 	if (!d->narration.branch)
 		return;
-	if (z->stage == PUZZLE_ATTACK && is_solved(d))
+	ask_twin(c);
+	if (z->stage == PUZZLE_ATTACK && is_solved(c))
 		d->playing = false;
 	if (z->stage == PUZZLE_ATTACK)
 		wait_for_player(c);
-	z->stage = is_solved(d) ? PUZZLE_SOLVED : PUZZLE_ATTACK;
-	(is_solved(d) ? caption_success : caption_attack)(c);
+	z->stage = is_solved(c) ? PUZZLE_SOLVED : PUZZLE_ATTACK;
+	(is_solved(c) ? caption_success : caption_attack)(c);
 }
 
 bool puzzle_tick(struct live_control *c)
@@ -231,10 +286,14 @@ bool puzzle_tick(struct live_control *c)
 	bool is_over = r->phase == DEMO_OVER && !n->branch && !c->presenter->review.active;
 	if (z->stage == PUZZLE_SETUP)
 		set_up(c);
+	if (z->stage == PUZZLE_ATTACK && c->dash->automatic && z->scenario->twin)
+		start_solution(c, &(struct err){ "" });
 	if (z->stage == PUZZLE_ATTACK || z->stage == PUZZLE_SOLVED)
 		follow_attack(c);
 	if (z->stage == PUZZLE_REPLAY && is_over)
 		caption_end_of_replay(c);
+	if (z->stage == PUZZLE_SOLUTION && !n->branch && (size_t)n->step == z->scenario->goal_step + 1)
+		caption_solution(c);
 	if (z->stage == PUZZLE_SOLUTION && is_over)
 		n->gate = "PgDn repeats this attack on correct nodes.";
 	if (z->stage == PUZZLE_ATTACK || z->stage == PUZZLE_SOLVED || (z->stage == PUZZLE_REPLAY && is_over)) {

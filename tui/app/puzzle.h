@@ -2,13 +2,14 @@
  *
  * The steps before the goal set the cluster up, and the remaining ones are the solution. At the goal, the dashboard
  * opens a branch (live_control.h). The lab's live checks decide whether an attack has succeeded, and the same
- * commands are then played on the correct node.
+ * commands are then played on the correct node. If the puzzle has a twin, that node must also survive them (attack.h).
  *
  *   SETUP --> ATTACK --a rule is broken--> SOLVED --PgDn--> REPLAY
- *               `--PgDn--> SOLUTION --its end, PgDn----------'    */
+ *               `--h, h--> SOLUTION --its end, PgDn----------'    */
 #ifndef DLAB_PUZZLE_H
 #define DLAB_PUZZLE_H
 
+#include "attack.h"
 #include "demo.h"
 
 struct live_control;
@@ -21,7 +22,9 @@ struct puzzle {
 	struct scenario *replay;         /* owned; or NULL */
 	enum puzzle_stage stage;
 	int64_t turn_end_ns;             /* where time last stopped to wait for the player */
-	bool shows_hint;
+	bool has_begun, shows_hint, was_solved;
+	struct attack_result result;     /* with a twin: of the violation in the run numbered `judged_run` */
+	int judged_run;
 	char say[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
 };
 
@@ -32,6 +35,8 @@ bool puzzle_tick(struct live_control *);
 /* The key for a demo's next step (by > 0), its previous step (by < 0) or a hint (0).
  * False if the demo should take it. */
 bool puzzle_key(struct live_control *, int by);
+/* The exit status: EXIT_FAILED if a puzzle with a twin has not been solved. */
+int puzzle_status(const struct puzzle *);
 /* Once the presenter has ended the demo. */
 void puzzle_done(struct puzzle *);
 

@@ -35,7 +35,7 @@ static int save_run(struct source *s, struct store_run *run, const struct record
 		.sockets = slice_is(store_meta_get(run, STORE_TEST), "sockets"), .test_run = is_test ? source_path(s) : NULL,
 		.config = node_settings_of_run(store_meta_get(run, STORE_OPTIONS)),
 		.disk = store_meta_get(run, STORE_DISK).s, .lab = demo->lab, .script = demo->script,
-		.is_simulated = start.spec.fabric->deterministic, .servers = demo->servers,
+		.is_simulated = start.spec.fabric->deterministic, .servers = demo->servers, .sandbox = start.spec.box,
 		.breaks_rule = json_get(source_live_report(s), "violation") != NULL };
 	slice_int(store_meta_get(run, STORE_LATENCY), &r.latency_ns);
 	if (is_test)

@@ -14,6 +14,7 @@
 #include "scenario_test.h"
 #include "server_lab.h"
 #include "workspace.h"
+#include "workspace_course.h"
 
 /* Takes the word. */
 static void add_word(struct demo_cluster *c, char *word)
@@ -211,13 +212,23 @@ static bool offer_lab(const struct scenario *s, const struct lab *lab)
 	bool has_load = false;
 	for (size_t i = 0; i < s->actions_n; i++)
 		has_load |= run_is_load_on(slice_of(s->actions[i].text));
-	return !folder || ((s->line[SETTING_CLIENTS] || has_load) && lab_search_pass_on(folder));
+	return !folder || ((s->line[SETTING_CLIENTS] || has_load || s->twin) && lab_search_pass_on(folder));
+}
+
+/* The nodes' folder is not trusted, so the run must not load a course or a lab from there. */
+static int use_sandbox(struct demo_cluster *c, const struct scenario *s, struct err *e)
+{
+	add_word(c, xstrdup("--box"));
+	setenv(NO_COURSE_VARIABLE, "1", 1);
+	return lab_search_restrict((const char *[]){ s->lab ? registry_folder(s->lab) : NULL, NULL }, e);
 }
 
 int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const char *fabric, uint64_t seed,
 	char *const *command, struct err *e)
 {
 	*c = (struct demo_cluster){ 0 };
+	if (s->sandbox && use_sandbox(c, s, e) != 0)
+		return -1;
 	if (s->from)
 		return use_stored_run(c, s, fabric, command, e);
 	if (s->set) {

@@ -49,6 +49,7 @@ static void go_view(struct dash *d, enum view v)
 		dash_say(d, true, "no run is open; :open opens the latest run of the selected lab");
 		return;
 	}
+	d->listing = LISTING_STRIP;
 	if (d->view == v)
 		return;
 	if (d->view != VIEW_GUIDE)
@@ -102,7 +103,7 @@ static void do_quit_now(struct dash *d, const char *arg)
 
 bool action_back_quits(const struct dash *d)
 {
-	if (d->help || d->inspector || failure_shows(d, FAILURE_RULE))
+	if (d->help || d->inspector || dash_shows_listing(d) || failure_shows(d, FAILURE_RULE))
 		return false;
 	if (lesson_is_shown(d))
 		return d->lesson->page == d->lesson->tab && !d->has_used_home;
@@ -119,6 +120,8 @@ static void do_back(struct dash *d, const char *arg)
 	} else if (d->help || d->inspector) {
 		d->help = d->inspector = false;
 		d->scroll = 0;
+	} else if (dash_shows_listing(d)) {
+		d->listing = LISTING_STRIP;
 	} else if (failure_shows(d, FAILURE_RULE)) {
 		d->pane = FAILURE_SUMMARY;
 	} else if (lesson_is_shown(d) && d->lesson->page != d->lesson->tab) {
@@ -250,11 +253,13 @@ static void step_lab(struct dash *d, int lab)
 
 static bool shows_text(const struct dash *d)
 {
-	return d->help || d->inspector || d->view == VIEW_GUIDE || failure_shows(d, FAILURE_RULE);
+	return d->help || d->inspector || dash_shows_listing(d) || d->view == VIEW_GUIDE || failure_shows(d, FAILURE_RULE);
 }
 
 void action_scroll(struct dash *d, int by)
 {
+	if (dash_shows_listing(d) && !d->help)
+		d->listing = LISTING_SCROLLED;
 	if (shows_text(d))
 		d->scroll = d->scroll + by < 0 ? 0 : d->scroll + by;
 	else if (d->view == VIEW_HOME)
@@ -327,7 +332,7 @@ static void narrate(struct dash *d, int by)
 
 static void do_narrate_next(struct dash *d, const char *arg)
 {
-	if (d->narration.say && d->verbs.demo && !d->help && !d->inspector)
+	if (d->narration.say && d->verbs.demo && !d->help && !d->inspector && !dash_shows_listing(d))
 		narrate(d, 1);
 	else
 		do_page_down(d, arg);
@@ -342,9 +347,17 @@ static void do_puzzle_hint(struct dash *d, const char *arg)
 		dash_say(d, true, "only a lesson or an unsolved puzzle has hints");
 }
 
+static void do_code(struct dash *d, const char *arg)
+{
+	if (dash_has_listing(d))
+		d->listing = switched(dash_shows_listing(d), arg) ? LISTING_OPEN : LISTING_STRIP;
+	else
+		dash_say(d, true, "this demo shows no code");
+}
+
 static void do_narrate_back(struct dash *d, const char *arg)
 {
-	if (d->narration.say && d->verbs.demo && !d->help && !d->inspector)
+	if (d->narration.say && d->verbs.demo && !d->help && !d->inspector && !dash_shows_listing(d))
 		narrate(d, -1);
 	else
 		do_page_up(d, arg);
@@ -1005,7 +1018,9 @@ const struct action all_actions[] = {
 	{ "slower", { '<' }, "<", RUN_VIEWS, NULL, "halve the playback speed", do_slower },
 	{ "faster", { '>' }, ">", RUN_VIEWS, "faster", "double the playback speed", do_faster },
 	{ "follow", { 'F' }, "F", RUN_VIEWS | ACTION_SWITCH, NULL, "follow the latest event of a run in progress", do_follow },
-	{ "puzzle-hint", { 'h' }, "h", RUN_VIEWS | ACTION_DEMO, NULL, "a hint for the puzzle", do_puzzle_hint },
+	{ "puzzle-hint", { 'h' }, "h", RUN_VIEWS | ACTION_DEMO, NULL, "a puzzle's hint; again: a solution",
+	  do_puzzle_hint },
+	{ "code", { 'C' }, "C", RUN_VIEWS | ACTION_SWITCH | ACTION_DEMO, NULL, "the puzzle's code, or the cluster", do_code },
 	{ "auto", { 'A' }, "A", RUN_VIEWS | ACTION_SWITCH | ACTION_DEMO, NULL, "let the demo continue without keys", do_auto },
 
 	{ "cluster", { '1' }, "1", ANYWHERE, NULL, "nodes, links and messages in flight", do_cluster },
@@ -1131,6 +1146,9 @@ bool action_is_offered(struct dash *d, const struct action *a)
 	if (mit_course_is_followed() && !d->narration.say)
 		lacks |= ACTION_NO_MIT;
 	bool lacks_run = !d->source && (!(screens_of(a) & ~RUN_VIEWS) || (a->key[0] >= '1' && a->key[0] <= '8'));
+	bool is_load = a->fn == do_load || a->fn == load_key_more || a->fn == load_key_fewer;
+	if (is_load ? dash_has_twin(d) : a->fn == do_code && !dash_has_listing(d))
+		return false;
 	return action_is_here(d, a) && !(a->views & lacks) && !lacks_run;
 }
 

@@ -13,6 +13,7 @@
 #include "markdown.h"
 #include "node_steps.h"
 #include "rows.h"
+#include "scenario.h"
 #include "shorten.h"
 #include "text.h"
 #include "workspace.h"
@@ -294,4 +295,19 @@ int dash_guide(struct dash *d, const char *lab, int width, struct err *e)
 	}
 	buf_done(&source);
 	return rc;
+}
+
+bool dash_has_listing(const struct dash *d)
+{
+	return d->demo && d->demo->code.n && d->view != VIEW_HOME && d->view != VIEW_GUIDE;
+}
+
+bool dash_shows_listing(const struct dash *d)
+{
+	return dash_has_listing(d) && d->listing != LISTING_STRIP;
+}
+
+bool dash_has_twin(const struct dash *d)
+{
+	return d->demo && d->demo->twin;
 }

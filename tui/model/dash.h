@@ -34,6 +34,8 @@ enum view {
 };
 
 enum prompt_kind { PROMPT_NONE, PROMPT_COMMAND, PROMPT_FIND, PROMPT_FILTER, PROMPT_SURE };
+/* How a puzzle's function is shown: only around its changed lines, or in place of the view. */
+enum listing_mode { LISTING_STRIP, LISTING_OPEN, LISTING_SCROLLED };
 enum { MIN_W = 60, MIN_H = 20, LIST_ROW_UNSET = -1 };
 
 struct dash;
@@ -138,6 +140,7 @@ struct dash {
 	bool all;                   /* hide nothing of Flow: repeats, states without news */
 	bool causes;                /* mark past, future and what is concurrent */
 	bool inspector, help;
+	enum listing_mode listing;
 	int row;                    /* Flow: the line of the screen on which the chosen event stands */
 	int list_row;               /* another list: the rows above the selected one, or LIST_ROW_UNSET */
 	int node;                   /* whom verbs are for */
@@ -210,6 +213,11 @@ static inline bool dash_is_improvised(const struct dash *d)
 {
 	return d->live && (!d->narration.say || d->narration.branch);
 }
+/* The demo has a function to show; and that takes the place of the view. */
+bool dash_has_listing(const struct dash *);
+bool dash_shows_listing(const struct dash *);
+/* The demo is a puzzle that attack.h judges. */
+bool dash_has_twin(const struct dash *);
 /* The look that marks the selected node's name; 0 for another node. */
 static inline int dash_selection_look(const struct dash *d, int node)
 {

@@ -22,6 +22,7 @@
 #include "sharing.h"
 #include "text.h"
 #include "view_audience.h"
+#include "view_code.h"
 #include "view_controls.h"
 #include "view_findings.h"
 #include "view_list.h"
@@ -410,8 +411,10 @@ void dash_draw(struct dash *d, struct grid *g)
 	r = view_own_code(d, g, r);
 	if (!sharing_is_paused(d))
 		r = view_rules_line(d, g, r);
+	r = view_code(d, g, r);
 	struct rect screen = grid_clip(g, r);
-	body(d, g, r);
+	if (r.h > 0)
+		body(d, g, r);
 	view_rules_mark_nodes(d, g);
 	if (d->view != VIEW_HOME && d->view != VIEW_GUIDE)
 		view_list_matches(d, g, r);

@@ -136,6 +136,8 @@ static void add_demo_keys(struct footer *f, const struct dash *d)
 		add_key(f, KEYS_PAGE_UP, "PgUp", "previous");
 		return;
 	}
+	if (d->demo && d->demo->goal)
+		add_key(f, ':', ":", "command");
 	add_key(f, ' ', "space", play_label(d));
 	if (d->live_sim)
 		add_key(f, 'u', "u", "undo");
@@ -240,7 +242,7 @@ static void add_view_keys(struct footer *f, struct dash *d)
 		add_key(f, ')', "(/)", "clients");
 	if (can_inject && d->live)
 		add_key(f, KEYS_TAB, "Tab", "node");
-	if (can_inject && d->live)
+	if (can_inject && d->live && !(d->narration.branch && d->demo && d->demo->goal))
 		add_key(f, ':', ":", "command");
 	if (can_inject && d->live && !demo && !inject_state(d).sockets)
 		add_key(f, 'L', "L", d->survey.load_seq ? "stop load" : "load");

@@ -57,9 +57,9 @@ struct rect view_rules_line(struct dash *d, struct grid *g, struct rect r)
 		draw_rule(d, g, (struct rect){ r.x, r.y, r.w, 1 }, violation);
 		r = below(r, 1);
 	}
-	if (violation)
+	if (violation && !dash_has_twin(d))
 		violation_print_excuse(&remark, violation);
-	else if (d->view != VIEW_SCORE && dash_is_improvised(d))
+	else if (!violation && d->view != VIEW_SCORE && dash_is_improvised(d))
 		print_stopped(&remark, json_get(source_live_report(d->source), "checks"));
 	if (remark.n)
 		r = below(r, grid_wrapped(g, (struct rect){ r.x + 1, r.y, r.w - 2, EXCUSE_LINES }, LOOK_YELLOW,

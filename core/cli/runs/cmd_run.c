@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "box.h"
 #include "catalogue.h"
 #include "cmd.h"
 #include "cmd_run_session.h"
@@ -49,7 +50,7 @@ struct options {
 	const char *test;   /* the word of --test */
 	const char *origin; /* the file that `from` names */
 	double at_s;
-	bool timers, sockets, disk, etcd, as_demo, compose;
+	bool timers, sockets, disk, etcd, as_demo, compose, box;
 	json_t *profiles;   /* owned; of --profile */
 	const char *not_for_compose; /* static; an option that was given and that --compose cannot honour; or NULL */
 	struct serve_options serve;
@@ -102,6 +103,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	x->compose |= strcmp(o->name, "compose") == 0;
 	x->timers |= strcmp(o->name, "timers") == 0;
 	x->as_demo |= strcmp(o->name, "as-demo") == 0;
+	x->box |= strcmp(o->name, "box") == 0;
 	x->disk |= strcmp(o->name, "disk") == 0;
 	x->etcd |= strcmp(o->name, "etcd") == 0;
 	x->sockets |= strcmp(o->name, "sockets") == 0;
@@ -397,7 +399,13 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		return cmd_usage(&cmd_run, "--image requires --fabric docker");
 	if (o->disk && fabric_check_disks(fabric, &e) != 0)
 		return cmd_usage(&cmd_run, "%s", e.text);
-	if (!words->after && words->n && build_node(w, words->word[0], command_run) != 0)
+	if (o->box && fabric != &fabric_sim)
+		return cmd_usage(&cmd_run, "--box requires --fabric sim");
+	if (o->box && box_check(&e) != 0)
+		return cmd_world(&e);
+	if (o->box)
+		box_use_path();
+	if (!words->after && words->n && build_node(w, words->word[0], o->box ? box_build : command_run) != 0)
 		return EXIT_FAILED;
 	const struct lab *named = words->n ? course_whole_lab(catalogue_lab(words->word[0])) : NULL;
 	if (check_listen(o, named) != 0)
@@ -448,7 +456,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		char *config = announce_config(o->config), *settings = stored_options(named, reference, config, followed);
 		test.config = config;
 		struct run_spec spec = { .lab = lab, .test = &test, .fabric = fabric, .argv = command, .cwd = cwd,
-			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first, .options = settings };
+			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first, .options = settings, .box = o->box };
 		choose_forwarding(&spec, o);
 		if (!spec.listen_port && lacks_virtual_time(&spec, &e)) {
 			spec.fabric = &fabric_proc;
@@ -603,6 +611,7 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 		a->spec.take_over_ns = at_ns < forked_ns ? at_ns : forked_ns;
 		a->spec.fork_stops_test = typed && !store_meta_get(r, STORE_TEST_CONTINUES).s;
 	}
+	a->spec.box |= o->box;
 	warn_if_foreign(r);
 	int rc = run_sources_open_fork(o->sources, r, &a->spec);
 	if (rc == 0)
@@ -623,6 +632,8 @@ static int play_from(struct options *o, const struct workspace *w, const struct 
 		r && runfile_is_free(r) ? rerun_open_free : rerun_open;
 	int rc = 0;
 	o->origin = path;
+	if (r && (o->box || (runfile_is_free(r) && store_meta_get(r, STORE_BOX).s)))
+		box_use_path();
 	if (!r || open(&a, w, path, r, words->after, &e) != 0) {
 		rc = cmd_usage(&cmd_run, "%s", e.text);
 	} else {
@@ -775,6 +786,7 @@ static const struct cmd_option options[] = {
 	{ .name = "sockets",
 	  .help = "the nodes are socket servers: each listens on $DLAB_LISTEN and finds its peers in $DLAB_PEERS" },
 	{ .name = "disk", .help = "sim: give each node a simulated disk, for powerloss and corrupt" },
+	{ .name = "box", .help = "sim: run each node in the sandbox (see `dlab guide sandbox`)" },
 	{ .name = "etcd", .help = "add the service etcd: a model on sim, and otherwise three real members" },
 	{ .name = "timers", .help = "also show each timer that fires" },
 	{ .name = "watch", .letter = 'w', .help = "show nodes, links and messages in the dashboard, and inject faults from "

@@ -330,7 +330,7 @@ static void do_save(struct session *s, struct slice path)
 		.seed = p->spec->seed, .latency_ns = p->test->network.mean_ns, .sockets = p->lab->kind == LAB_SOCKETS,
 		.test_run = p->spec->take_over ? s->origin : NULL, .test_has_ended = test_has_ended,
 		.forked_ns = test_has_ended ? s->began_ns : p->spec->take_over_ns,
-		.disk = p->cluster.has_disks, .lab = lab ? lab->id : NULL,
+		.disk = p->cluster.has_disks, .sandbox = p->spec->box, .lab = lab ? lab->id : NULL,
 		.is_simulated = p->ops->deterministic, .servers = is_server_node(p->spec->argv), .waits = s->waits,
 		.breaks_rule = json_get(s->notices.report, "violation") != NULL };
 	for (uint64_t q = 1; q <= trace_count(p->trace); q++)

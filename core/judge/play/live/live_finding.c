@@ -26,6 +26,7 @@ static json_t *violation_of(const struct play *p)
 	const struct event *last = trace_at(p->trace, completing_event(p));
 	json_t *violation = json_pack("{s:I, s:I, s:[], s:[], s:O}", "seq", (json_int_t)last->seq, "t_ns",
 		(json_int_t)last->t_ns, "accused", "evidence", "explanation", r->explanation);
+	json_object_set_new(violation, "safety", json_boolean(r->kind == FINDING_SAFETY));
 	set_text(violation, "rule", r->rule);
 	set_text(violation, "source", r->source);
 	set_text(violation, "expected", r->expected);
