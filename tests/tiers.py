@@ -193,6 +193,7 @@ def release():
     yield from (script(f"cli/{name}") for name in RELEASE_SCRIPTS)
     yield from (script(path) for folder in ("faults", "debug") for path in scripts_in(folder))
     yield long_form("cli/test_bench_target.py")
+    yield long_form("cli/test_current_build.py")
     yield long_form("lessons/speed.py")
     yield script("compat/run.py")
     yield from (script(f"lessons/{name}") for name in ("breaks.py", "snippets.py"))

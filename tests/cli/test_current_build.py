@@ -11,10 +11,11 @@ LONG_AGO = 1_000_000_000
 # The compiler, the source, the program, and an SDK file that all labs share.
 LANGUAGES = {
     "c": ("cc", "echo/echo.c", "bin/echo", "dlab.h"),
-    "rust": ("cargo", "echo/src/main.rs", "target/debug/echo", "dlab.rs"),
-    "java": ("javac", "src/main/java/echo/Main.java", "bin/java/echo/echo/Main.class", "src/main/java/dlab/Dlab.java"),
 }
-if SOAK:
+if SOAK:  # these compilers are slow
+    LANGUAGES["rust"] = "cargo", "echo/src/main.rs", "target/debug/echo", "dlab.rs"
+    LANGUAGES["java"] = ("javac", "src/main/java/echo/Main.java", "bin/java/echo/echo/Main.class",
+                         "src/main/java/dlab/Dlab.java")
     LANGUAGES["rust-make"] = "rustc", "echo/main.rs", "bin/echo", "dlab.rs"
     LANGUAGES["go"] = "go", "echo/main.go", None, "dlab.go"
 OBJECTS = "bin/echo: echo/echo.o\n\tmkdir -p bin && cc -o $@ $^ -lpthread -lm\nCFLAGS = -I.\n"
@@ -28,6 +29,9 @@ def restore(path, old, new):
 
 
 class CurrentBuild(Case):
+    # The nodes fail on purpose. Explaining that and optimizing them would take most of the time.
+    env = {"DLAB_RERUN": "0", "DLAB_NO_SHRINK": "1", "CFLAGS": "-O0"}
+
     def workspace(self, language):
         self.dlab(f"new {language} --main-path --lang {language}")
         return self.work / language
