@@ -74,11 +74,9 @@ static const struct language languages[] = {
 			{ "java/pom.xml", "pom.xml", false } },
 		.run = { JAVA_COMMAND, "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", "-cp", "bin/java/%p", "%p.Main" },
 		.build = { "make", "-s", "-f", "java.mk", "bin/java/%p/%p/Main.class" }, .first_file = "src/main/java/%p/%f" },
+	/* Only to recognize such a workspace and find its files. */
 	{ .name = "java-flat", .title = "Java", .ending = ".java", .folder = "java", .starter = "Main.java",
-		.template = "start.java.in", .makefile = "Dlab.java", .flat = true,
-		.sdk_marker = " int SDK_VERSION = ",
-		.sdk = { JAVA_SDK(""), { "java/flat.mk", "java.mk", false } },
-		.run = { JAVA_COMMAND, "-cp", "bin/java/%s", "Main" },
+		.makefile = "Dlab.java", .sdk_marker = " int SDK_VERSION = ", .sdk = { JAVA_SDK("") },
 		.build = { "make", "-s", "-f", "java.mk", "bin/java/%s/Main.class" }, .first_file = "%s/%f" },
 	/* --target-dir overrides the user's settings, which could put the program elsewhere. */
 	{ .name = "rust", .title = "Rust", .ending = ".rs", .folder = "rust", .starter = "main.rs",

@@ -19,7 +19,7 @@ struct language {
 	const char *name, *title, *ending;
 	const char *folder;       /* of its solutions, and under core/sdk/ */
 	const char *starter;      /* the file that is made from a lab's calls: "%s.py" */
-	const char *template;     /* what it is made from: "start.py.in" */
+	const char *template;     /* what it is made from: "start.py.in"; NULL: no starters, see FLAT_JAVA_REFUSAL */
 	struct sdk_file sdk[16];  /* ended by one without `from` */
 	struct text_file texts[2];
 	/* Words with %s for the lab, %p for its Java package, %f for the starter's main file; ended by NULL. */
@@ -31,11 +31,14 @@ struct language {
 	const char *sdk_marker;   /* precedes the version number in sdk[0]; or NULL */
 	bool sdk_predates_marker; /* early copies lack it; otherwise a file without it is the learner's own */
 	bool runs_references;     /* see reference_language_at */
-	bool flat;                /* dlab's Java files lose their packages as they are copied */
 	bool commonjs;            /* dlab's ES modules are converted as they are copied */
 	bool cargo;               /* each lab is a member of a Cargo workspace */
 	const char *makefile;     /* of an earlier layout of the language `folder`: the file that identifies it */
 };
+
+#define FLAT_JAVA_REFUSAL \
+	"dlab has no starters or SDK for Java without packages. Move the code to a new workspace, as `dlab guide " \
+	"upgrading` describes"
 
 /* NULL when there are no starters in it. Static. */
 const struct language *language_find(const char *name);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "compare.h"
 #include "files.h"
 #include "language_table.h"
 #include "workspace.h"
@@ -86,21 +87,11 @@ bool sdk_has_faulty_lists(const char *folder)
 	return is_faulty;
 }
 
-int sdk_check(const char *folder, struct err *e)
-{
-	for (size_t i = 0; language_at(i); i++) {
-		int version = version_of(folder, language_at(i));
-		if (version > SDK_CURRENT)
-			return err_set(e, "%s comes from a newer dlab (SDK version %d; this dlab supports up to %d). Upgrade dlab",
-				language_at(i)->sdk[0].to, version, SDK_CURRENT);
-	}
-	return 0;
-}
-
-static int declared_protocol(const char *cwd)
+/* 0 if dlab.json has none. */
+static int declared_protocol(const char *folder)
 {
 	struct err ignored;
-	char *path = join(cwd, "dlab.json");
+	char *path = join(folder, "dlab.json");
 	json_t *doc = is_regular(path) ? workspace_read(path, &ignored) : NULL;
 	int protocol = (int)json_get_int(doc, "protocol", 0);
 	json_decref(doc);
@@ -108,65 +99,119 @@ static int declared_protocol(const char *cwd)
 	return protocol;
 }
 
-/* Starters look for the SDK in their own folder and in its parent. */
-static bool has_first_sdk_nearby(const char *cwd, const char *file)
+/* The dlab.js of 0.3.0 throws on Node.js 18, so it could pass for a student and earn nothing on the grader's machine. */
+static bool is_javascript_of_0_3(const char *folder, const struct language *l)
 {
-	char *folder = join(cwd, file);
-	*strrchr(folder, '/') = '\0';
-	char *parent = join(folder, "..");
-	bool found = sdk_version_in(folder) == 1 || sdk_version_in(parent) == 1;
-	free(parent);
-	free(folder);
+	if (strcmp(l->name, "javascript") != 0)
+		return false;
+	struct buf code = read_code(folder, l->sdk[0].to);
+	bool found = find(&code, "performance.now = () => (Timeout.node?.now()");
+	buf_done(&code);
 	return found;
 }
 
-/* Of one word of the command, which may name a script or a binary. 0 if it does not settle the question. */
-static int protocol_of_word(const char *cwd, const char *word, bool whole_command)
+static int check_copy(const char *folder, const struct language *l, struct err *e)
 {
-	struct buf code = read_code(cwd, word);
-	int protocol = protocol_of(&code);
-	if (!protocol && whole_command && strncmp(code.s, "\177ELF", 4) == 0 && !find(&code, "dlab"))
-		protocol = PROTOCOL_CURRENT; /* a plain Maelstrom node, even in an old workspace */
-	if (!protocol && code.n && has_first_sdk_nearby(cwd, word))
-		protocol = 1;
-	buf_done(&code);
-	return protocol;
+	const char *name = l->sdk[0].to;
+	int version = version_of(folder, l), rc = 0;
+	if (!version)
+		return 0;
+	char *path = join(folder, name);
+	if (version > SDK_CURRENT)
+		rc = err_set(e, "%s comes from a newer dlab (SDK version %d; this dlab supports up to %d). Upgrade dlab",
+			path_from_here(path), version, SDK_CURRENT);
+	else if (version == 1 || is_javascript_of_0_3(folder, l))
+		rc = err_set(e, "%s is the SDK of dlab %s, which this release cannot run. To replace it, run "
+			"`mv %s %s.old && dlab new --add . --lang %s` in its folder. See `dlab guide upgrading`",
+			path_from_here(path), version == 1 ? "0.1.0" : "0.3.0", name, name, l->name);
+	free(path);
+	return rc;
 }
 
-static int detect(const char *cwd, char *const *argv)
+int sdk_check(const char *folder, struct err *e)
 {
-	int protocol = declared_protocol(cwd);
-	bool interpreted = argv[1] && (strncmp(argv[0], "/usr/", 5) == 0 || strstr(argv[0], "/bin/python"));
-	for (size_t i = interpreted ? 1 : 0; argv[i] && !protocol; i++)
-		protocol = protocol_of_word(cwd, argv[i], !argv[1]);
-	if (protocol)
-		return protocol;
-	return sdk_version_in(cwd) == 1 ? 1 : PROTOCOL_CURRENT;
+	for (size_t i = 0; language_at(i); i++)
+		if (check_copy(folder, language_at(i), e) != 0)
+			return -1;
+	if (declared_protocol(folder) == 1)
+		return err_set(e, "dlab.json asks for protocol 1, which this release cannot run. Remove `\"protocol\": 1` "
+			"from it. If your node does not use the SDK, see `dlab guide upgrading` first");
+	return 0;
+}
+
+/* Starters look for the SDK in their own folder, and then in its parent. */
+static int check_sdk_near(const char *cwd, const char *file, struct err *e)
+{
+	char *folder = join(cwd, file);
+	*strrchr(folder, '/') = '\0';
+	char *above = join(folder, ".."), *parent = realpath(above, NULL);
+	int rc = sdk_check(folder, e);
+	if (rc == 0 && parent && !sdk_version_in(folder))
+		rc = sdk_check(parent, e);
+	free(parent);
+	free(above);
+	free(folder);
+	return rc;
 }
 
 /* A compiled SDK has the name of its timer. */
+static bool mentions_sdk(const struct buf *code)
+{
+	return find(code, "rpc time-out") || find(code, "import dlab") || find(code, "dlab.js");
+}
+
+/* Stricter than protocol_of, because a learner's own code may contain any one of these words. A script that imports the
+ * SDK leaves the protocol to it. */
+static bool speaks_protocol_1(const struct buf *code)
+{
+	if (!starts_with(code->s, "\177ELF") && (mentions_sdk(code) || find(code, "from dlab ")))
+		return false;
+	return protocol_of(code) == 1 && find(code, "data_dir") && find(code, "at_ms") && !find(code, "DLAB_DATA_DIR");
+}
+
+static bool is_interpreter(const char *word)
+{
+	return starts_with(word, "/usr/") || starts_with(word, "/bin/") || strstr(word, "/bin/python");
+}
+
+static int check_command(const char *cwd, char *const *argv, struct err *e)
+{
+	int protocol = declared_protocol(cwd), rc = 0;
+	bool names_file = false;
+	for (size_t i = argv[1] && is_interpreter(argv[0]) ? 1 : 0; argv[i] && rc == 0; i++) {
+		struct buf code = read_code(cwd, argv[i]);
+		names_file |= code.n > 0;
+		rc = code.n ? check_sdk_near(cwd, argv[i], e) : 0;
+		if (rc == 0 && protocol != PROTOCOL_CURRENT && speaks_protocol_1(&code))
+			rc = err_set(e, "%s seems to be written for protocol 1, which this release cannot run. If you have "
+				"replaced its SDK, build it again. Otherwise see `dlab guide upgrading`", path_from_here(argv[i]));
+		buf_done(&code);
+	}
+	return rc == 0 && (!names_file || protocol == 1) ? sdk_check(cwd, e) : rc;
+}
+
+/* Every run asks, so the last command that passed is remembered. */
+int sdk_check_command(const char *cwd, char *const *argv, struct err *e)
+{
+	static _Thread_local uint64_t passed;
+	if (!cwd || !argv || !argv[0])
+		return 0;
+	uint64_t key = hash_bytes(0, cwd, strlen(cwd));
+	for (size_t i = 0; argv[i]; i++)
+		key = hash_bytes(key, argv[i], strlen(argv[i]));
+	if (key != passed && check_command(cwd, argv, e) != 0)
+		return -1;
+	passed = key;
+	return 0;
+}
+
 bool node_uses_sdk(const char *cwd, char *const *argv)
 {
 	bool uses = sdk_version_in(cwd) > 0;
 	for (size_t i = 0; argv[i] && !uses; i++) {
 		struct buf code = read_code(cwd, argv[i]);
-		uses = find(&code, "rpc time-out") || find(&code, "import dlab") || find(&code, "dlab.js");
+		uses = mentions_sdk(&code);
 		buf_done(&code);
 	}
 	return uses;
-}
-
-int node_protocol(const char *cwd, char *const *argv)
-{
-	static _Thread_local uint64_t last_key;
-	static _Thread_local int last_answer;
-	if (!cwd || !argv || !argv[0])
-		return PROTOCOL_CURRENT;
-	uint64_t key = hash_bytes(0, cwd, strlen(cwd));
-	for (size_t i = 0; argv[i]; i++)
-		key = hash_bytes(key, argv[i], strlen(argv[i]));
-	if (!last_answer || key != last_key)
-		last_answer = detect(cwd, argv);
-	last_key = key;
-	return last_answer;
 }

@@ -267,7 +267,7 @@ char **workspace_command(const struct workspace *w, const char *lab, struct err 
 {
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
 	if (entry)
-		return sdk_check(w->root, e) == 0 ? words_of(json_get(entry, "run")) : NULL;
+		return words_of(json_get(entry, "run"));
 	if (workspace_is_mit(w->doc))
 		err_set(e, "in a checkout of MIT 6.5840, dlab builds only raft (see `dlab guide mit`)");
 	else if (w->doc)

@@ -187,9 +187,9 @@ class Upgrade(WorkspaceTest):
                     for lab in labs for test in lab["tests"] if test["last_verdict"]}
         self.unpack("6ac07510-checking")
         before = results(json.loads((self.work / "list.json").read_text())["labs"])
-        self.assertEqual(before["echo", "storm"], [False, True, 0])
+        self.assertEqual(before["echo", "storm"], [False, 0])
         for _ in range(2):
-            self.assertEqual(results(self.labs().values()), {**before, ("echo", "storm"): [True, False, 1]})
+            self.assertEqual(results(self.labs().values()), {**before, ("echo", "storm"): [True, 1]})
         self.assertRegex(self.says("list"), r"echo \S+ 100/100")
         self.assertEqual(self.current_lab(), "sockets")
 

@@ -55,7 +55,7 @@ class Copies(TermTest):
 
     def test_edited_sdk_copies(self):
         sdk = starter("python")["dlab.py"]
-        languages = "javascript-commonjs", "java-flat", "java", "c"
+        languages = "javascript-commonjs", "java", "c"
         unchanged = {f"{x}/{name}": text for x in languages for name, text in starter(x).items() if name != "dlab.json"}
         with tarfile.open(ROOT / "tests/compat/releases/c79551a6-interface.tar.xz") as archive:
             old = {x.name: archive.extractfile(x).read() for x in archive if x.name.endswith(("dlab.py", "dlab.js"))}

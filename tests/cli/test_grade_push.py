@@ -113,17 +113,12 @@ class Push(GradingTest):
                 self.push(f" {url}\r\n", 0)
             self.assertEqual(pushed, {"1": "0"})
 
-    def test_a_url_without_a_scheme_works_with_a_warning(self):
-        self.hand_in(1)
-        with mock_canvas("1") as (url, pushed):
-            self.assertIn("the token is sent unencrypted", self.push(url.removeprefix("http://"), 0))
-        self.assertEqual(pushed, {"1": "0"})
-
     def test_values_that_would_break_a_request_are_refused_before_grading(self):
         self.put({"class/sa": unbuildable()})
         requests = []
         with mock_canvas(requests=requests) as (url, _):
-            for bad in url + "?module_item_id=5", url + "#top", url + "\nx", url + " x", url.replace("http", "ftp"):
+            for bad in url + "?module_item_id=5", url + "#top", url + "\nx", url + " x", url.replace("http", "ftp"), \
+                    url.removeprefix("http://"):
                 self.assertIn("--push: the URL must", self.grade("class", "--push", bad, status=2))
             for token in "secret\nX-Other: 1", "Bearer secret", "secret\u200b", "\n":
                 self.env["CANVAS_TOKEN"] = token

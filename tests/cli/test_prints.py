@@ -13,7 +13,6 @@ import shutil
 import sqlite3
 import subprocess
 import sys
-import tarfile
 import tempfile
 import unittest
 from pathlib import Path
@@ -109,14 +108,10 @@ def prints(language, fabric, mode):
         assert not any("done" in failure.run[key] for key in ("rule", "expected", "seen", "hint")), failure.run
 
 
-def python_node(body, sdk=None):
+def python_node(body):
     """A workspace whose handler of echo has these lines, from line 7 on."""
     folder = Path("w").resolve()
     dlab("new", folder, "--lang", "python")
-    if sdk:
-        with tarfile.open(ROOT / f"tests/compat/releases/{sdk}.tar.xz") as release:
-            member = next(member for member in release if member.name.endswith("python/dlab.py"))
-            (folder / "dlab.py").write_bytes(release.extractfile(member).read())
     (folder / "echo/echo.py").write_text('import os, sys, time\nsys.path.append(".")\nimport dlab\nnode = dlab.Node()\n'
                                          '@node.on("echo")\ndef echo(msg):\n'
                                          + "".join(f"    {line}\n" for line in body) + "node.run()\n")
@@ -124,19 +119,6 @@ def python_node(body, sdk=None):
 
 
 WRONG = 'node.reply(msg, {"type": "echo_ok", "echo": 0})'
-
-
-def old_sdk_keeps_its_prints(sdk, fabric="sim", ending=WRONG):
-    failure = Failure(python_node(['node.log("logged")', 'print("printed")', ending], sdk), "", "--fabric", fabric)
-    assert failure.log_of(failure.last("call")).startswith("logged"), failure.events
-    assert failure.log_of(0) == "printed", "its handler is unknown"
-    if fabric == "sim" and ending != WRONG:
-        assert " at echo.py:9:" in failure.seen, failure.seen
-
-
-def old_sdk_names_an_exception(sdk):
-    seen = Failure(python_node(["1 / 0"], sdk), "").seen
-    assert seen.startswith("ZeroDivisionError: division by zero at echo.py:7;"), seen
 
 
 def a_rerun_that_diverges_is_discarded():
@@ -238,12 +220,9 @@ def rust_keeps_its_prints_at_exit():
 MATRIX = [(prints, language, fabric, mode) for language in FILES for fabric in ("sim", "proc", "docker", "box")
           for mode in ("wrong", "crash", "loop")]
 QUICK = [case for case in MATRIX if case[1] in ("python", "c") and case[2] in ("sim", "proc") and case[3] != "loop"]
-SLOW = [(a_sleeping_timer_is_named,), (restarted_nodes_have_stacks,), (rust_keeps_its_prints_at_exit,),
-        *((old_sdk_keeps_its_prints, "0.2.0", fabric, "while True: pass") for fabric in ("sim", "proc"))]
+SLOW = [(a_sleeping_timer_is_named,), (restarted_nodes_have_stacks,), (rust_keeps_its_prints_at_exit,)]
 
 run_functions([*(MATRIX if SOAK else QUICK + [(prints, "python", "sim", "loop")]),
-               *((check, sdk) for check in (old_sdk_keeps_its_prints, old_sdk_names_an_exception)
-                 for sdk in ("0.1.0", "0.2.0")),
                (a_rerun_that_diverges_is_discarded,), (a_log_that_differs_is_no_divergence,),
                (an_exception_survives_a_flood,), (a_caught_exception_is_not_the_crash,),
                (a_server_keeps_its_prints_and_names_its_exception,), (a_print_inside_a_traceback_hides_no_line,),

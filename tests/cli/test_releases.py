@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""For each release: what was written against it keeps working, and what it stored opens whole.
+"""What each release stored opens whole. From 0.11.0 on, what was written against it also keeps working.
 
 release_fixtures.py records a release. Each class adds the formats that its release introduced."""
 import csv
@@ -24,37 +24,6 @@ class First(LearnerTest):
         self.then = json.loads((self.folder / "interface.json").read_text())
         self.work = self.folder / "python"
 
-    def assert_kept(self, then, now, what):
-        self.assertEqual(set(then) - set(now), set(), what)
-
-    def test_commands_flags_and_demos(self):
-        self.assertIn("-t, --test", self.then["commands"]["test"])
-        for command, names in self.then["commands"].items():
-            self.assert_kept(names, flags(self.dlab("help", command)), command)
-        self.assertIn("split-brain", self.then["demos"])
-        self.assert_kept(self.then["demos"], listed(self.dlab("demo")), "demos")
-
-    def test_test_ids(self):
-        today = self.labs()
-        for lab, names in self.then["tests"].items():
-            for name in set(names) - {test["id"] for test in today[lab]["tests"]}:
-                self.assertIn("0 of 1 test", self.dlab(f"test {lab} -t {name} -- true", status=1))
-
-    def test_json_keys(self):
-        self.assertIn(".tests.runs.verdict", self.then["keys"]["test echo -t one --json -"])
-        for words, keys in self.then["keys"].items():
-            self.assert_kept(keys, json_keys(self.dlab(words, status=(0, 1))), words)
-
-    def test_sdk_copies(self):
-        for language, tool in {"python": "python3", "c": "cc", "go": "go", "javascript": "node"}.items():
-            with self.subTest(language):
-                if not shutil.which(tool):
-                    self.skipTest(f"{tool} is not installed")
-                if tool == "node" and self.commit == Fourth.commit and run("node", "-v").startswith("v18."):
-                    self.skipTest("this copy never worked on Node.js 18")
-                if (self.folder / language).is_dir():
-                    self.dlab("test echo -t three-nodes", cwd=self.folder / language)
-
     def test_progress_hints_and_run_file(self):
         self.assertEqual(self.labs()["echo"]["earned"], self.then["points"])
         self.assertIn("hint 2", self.dlab("hint echo one"))
@@ -64,27 +33,8 @@ class First(LearnerTest):
             self.assertEqual({key: new.get(key) for key in old}, old)
 
 
-def names_in_headers(tree):
-    """The headers' own names, and the compound identifiers outside their comments and strings."""
-    headers = [*tree.glob("core/**/*.h"), *tree.glob("labs/parts/*.h")]
-    code = "".join(re.sub(r'(?s:/\*.*?\*/)|".*?"', "", path.read_text()) for path in headers)
-    return {path.name for path in headers} | set(re.findall(r"\w+_\w+|\b[A-Z]{3,}\b", code))
-
-
-def with_own_headers(source, labs):
-    """The text of a source file, and of the headers in `labs` that it includes, however indirectly."""
-    files = [source]
-    for path in files:
-        for name in re.findall(r'#\s*include\s*"(.*?)"', path.read_text()):
-            found = {(folder / name).resolve() for folder in (path.parent, labs) if (folder / name).is_file()}
-            files += sorted(found - set(files))
-    return tuple((path.relative_to(labs), path.read_text()) for path in files)
-
-
 class Second(First):
-    """compat/test_first_labs.py has the labs of the first release, which need a header of their own."""
     commit = "9864480"
-    compiled = set()  # shared by all releases, so a file that a release did not change is compiled once
 
     def totals(self, folder):
         with open(self.folder / folder / "grades.csv", encoding="utf-8") as table:
@@ -98,40 +48,6 @@ class Second(First):
         self.assertEqual([row[:len(before[0])] for row in after], before)
         self.assertEqual((self.totals("grades"), self.totals("merged")), ([32], [32]))  # 40, less two late days
 
-    def is_in_kit(self, part):
-        """Until labs had folders, labs/parts also held their private files."""
-        return any(any((ROOT / home / "parts").glob(f"{part.stem}.[ch]")) for home in ("labs", "core/judge"))
-
-    def check_out(self, *paths):
-        archive = self.folder / "source.tar"
-        if not shutil.which("git") or run("git", "-C", ROOT, "archive", "-o", archive, self.commit, *paths,
-                                          status=None).returncode:
-            self.skipTest("the git history is not available")
-        shutil.unpack_archive(archive, self.folder)
-
-    def test_the_lab_kit_has_what_its_readme_named(self):
-        self.check_out("labs/README.md", "*.h")
-        named = set(re.findall(r"\w+(?:\.h\b)?", (self.folder / "labs/README.md").read_text()))
-        named &= names_in_headers(self.folder)
-        self.assertIn("kit.h", named)
-        self.assert_kept(named, names_in_headers(ROOT), "the lab kit")
-
-    def test_its_labs_compile_with_the_lab_kit(self):
-        self.check_out("labs")
-        for path in self.folder.glob("labs/parts/*"):
-            if self.is_in_kit(path):
-                path.unlink()
-        labs = self.folder / "labs"
-        texts = {source: with_own_headers(source, labs) for source in sorted(labs.glob("**/*.c"))}
-        self.assertTrue(texts)
-        sources = [source for source, text in texts.items() if text not in self.compiled]
-        options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL)", "options",
-                      cwd=ROOT).stdout
-        if sources:
-            run("cc", "-std=c11", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", labs,
-                *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)
-        self.compiled.update(texts.values())
-
 
 class Third(Second):
     commit = "e03e90db"
@@ -142,9 +58,6 @@ class Third(Second):
 
 class Fourth(Third):
     commit = "c79551a6"
-
-    def is_in_kit(self, part):
-        return True
 
     def test_course_and_lab_folder(self):
         self.work = self.folder / "course"
@@ -213,7 +126,86 @@ class Eleventh(Tenth):
             eventually(lambda: messages() == list(NUMBERS), lambda: f"all messages, not {messages()}")
 
 
-class Twelfth(Eleventh):
+def names_in_headers(tree):
+    """The headers' own names, and the compound identifiers outside their comments and strings."""
+    headers = [*tree.glob("core/**/*.h"), *tree.glob("labs/parts/*.h")]
+    code = "".join(re.sub(r'(?s:/\*.*?\*/)|".*?"', "", path.read_text()) for path in headers)
+    return {path.name for path in headers} | set(re.findall(r"\w+_\w+|\b[A-Z]{3,}\b", code))
+
+
+def with_own_headers(source, labs):
+    """The text of a source file, and of the headers in `labs` that it includes, however indirectly."""
+    files = [source]
+    for path in files:
+        for name in re.findall(r'#\s*include\s*"(.*?)"', path.read_text()):
+            found = {(folder / name).resolve() for folder in (path.parent, labs) if (folder / name).is_file()}
+            files += sorted(found - set(files))
+    return tuple((path.relative_to(labs), path.read_text()) for path in files)
+
+
+class Programs:
+    """For each of harness.SUPPORTED_RELEASES."""
+    compiled = set()  # shared by all releases, so a file that a release did not change is compiled once
+
+    def assert_kept(self, then, now, what):
+        self.assertEqual(set(then) - set(now), set(), what)
+
+    def test_commands_flags_and_demos(self):
+        self.assertIn("-t, --test", self.then["commands"]["test"])
+        for command, names in self.then["commands"].items():
+            self.assert_kept(names, flags(self.dlab("help", command)), command)
+        self.assertIn("split-brain", self.then["demos"])
+        self.assert_kept(self.then["demos"], listed(self.dlab("demo")), "demos")
+
+    def test_test_ids(self):
+        today = self.labs()
+        for lab, names in self.then["tests"].items():
+            for name in set(names) - {test["id"] for test in today[lab]["tests"]}:
+                self.assertIn("0 of 1 test", self.dlab(f"test {lab} -t {name} -- true", status=1))
+
+    def test_json_keys(self):
+        self.assertIn(".tests.runs.verdict", self.then["keys"]["test echo -t one --json -"])
+        for words, keys in self.then["keys"].items():
+            self.assert_kept(keys, json_keys(self.dlab(words, status=(0, 1))), words)
+
+    def test_sdk_copies(self):
+        for language, tool in {"python": "python3", "c": "cc", "go": "go", "javascript": "node"}.items():
+            with self.subTest(language):
+                if not shutil.which(tool):
+                    self.skipTest(f"{tool} is not installed")
+                self.dlab("test echo -t three-nodes", cwd=self.folder / language)
+
+    def check_out(self, *paths):
+        archive = self.folder / "source.tar"
+        if not shutil.which("git") or run("git", "-C", ROOT, "archive", "-o", archive, self.commit, *paths,
+                                          status=None).returncode:
+            self.skipTest("the git history is not available")
+        shutil.unpack_archive(archive, self.folder)
+
+    def test_the_lab_kit_has_what_its_readme_named(self):
+        self.check_out("labs/README.md", "*.h")
+        named = set(re.findall(r"\w+(?:\.h\b)?", (self.folder / "labs/README.md").read_text()))
+        named &= names_in_headers(self.folder)
+        self.assertIn("kit.h", named)
+        self.assert_kept(named, names_in_headers(ROOT), "the lab kit")
+
+    def test_its_labs_compile_with_the_lab_kit(self):
+        self.check_out("labs")
+        for path in self.folder.glob("labs/parts/*"):
+            path.unlink()
+        labs = self.folder / "labs"
+        texts = {source: with_own_headers(source, labs) for source in sorted(labs.glob("**/*.c"))}
+        self.assertTrue(texts)
+        sources = [source for source, text in texts.items() if text not in self.compiled]
+        options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL)", "options",
+                      cwd=ROOT).stdout
+        if sources:
+            run("cc", "-std=c11", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", labs,
+                *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)
+        self.compiled.update(texts.values())
+
+
+class Twelfth(Programs, Eleventh):
     commit = "3b1a50e2"
 
     def test_run_with_a_slow_node(self):

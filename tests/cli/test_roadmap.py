@@ -99,8 +99,6 @@ class Roadmap(Case):
             (self.work / "dlab.json").write_text(json.dumps(before))
             files = {p: p.read_bytes() for p in self.work.rglob("*.py")}
             self.assertIn("Its starter is mapreduce/mapreduce.py", self.says("next mapreduce"))
-            run = json.loads(self.dlab("test mapreduce -x --json -", status=1))["tests"][0]["runs"][0]
-            self.assertFalse(run["start_failed"], run)
             self.assertEqual({p: p.read_bytes() for p in files}, files)
             after = json.loads((self.work / "dlab.json").read_text())
             del after["labs"]["mapreduce"]

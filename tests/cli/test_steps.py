@@ -3,9 +3,8 @@
 import contextlib
 import re
 import shutil
-import tarfile
 
-from harness import DLAB, ROOT, SOAK, main
+from harness import DLAB, SOAK, main
 from learner_fixtures import WorkspaceTest
 from tmux_terminal import Terminal
 
@@ -236,13 +235,6 @@ class Steps(WorkspaceTest):
         verdict = self.dlab("test replication -t async-copy -j 1", status=1)
         event = re.search(r"diagnosis .*\(event (\d+)\)", verdict)[1]
         self.assertRegex(self.follow("debug", verdict, typed="quit\n"), rf"(?s)Event {event}, .*on_copy\(\)")
-
-    def test_an_old_sdk_copy_has_steps_without_handlers(self):
-        with tarfile.open(ROOT / "tests/compat/releases/0.2.0.tar.xz") as release:
-            member = next(member for member in release if member.name.endswith("python/dlab.py"))
-            (self.work / "dlab.py").write_bytes(release.extractfile(member).read())
-        verdict = self.fail_with(DEAF, "five-nodes")
-        self.assertRegex(self.follow("look", verdict), r"gossip value=\S+  \(no output\)  \[n\d received it\]\n")
 
     def test_on_a_terminal_the_other_steps_follow_in_the_pager(self):
         if not (shutil.which("tmux") and shutil.which("less")):

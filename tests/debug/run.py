@@ -51,11 +51,8 @@ class DebugCase(Case):
         self.env = {**ENV, "TMPDIR": str(self.work / "tmp"), "XDG_CONFIG_HOME": str(self.work / "config")}
         self.temporary = self.work / "tmp"
 
-    def workspace(self, language, release=None):
-        if release:
-            shutil.unpack_archive(ROOT / f"tests/compat/releases/{release}.tar.xz", self.work)
-        else:
-            self.dlab(f"new {language} --lang {language}")
+    def workspace(self, language):
+        self.dlab(f"new {language} --lang {language}")
         self.work /= language
         self.source = self.work / FILES[language]
         self.source.write_text(SOURCES[language])
@@ -121,9 +118,9 @@ class FromTheVerdict(DebugCase):
         self.check("go", DELVE, r"=> +\d+:\s+count \+= 1")
 
 
-class OldWorkspaces(DebugCase):
-    def check(self, language, release, prompt):
-        self.workspace(language, release)
+class ToTheEnd(DebugCase):
+    def check(self, language, prompt):
+        self.workspace(language)
         with self.terminal(f"debug --at {self.record()[6]}") as t:
             self.ask(t, prompt, "p count", r"\n(\$1 = )?5\n")
             self.ask(t, prompt, "continue", "no more input for n1")
@@ -132,20 +129,20 @@ class OldWorkspaces(DebugCase):
             self.assertNotIn("diverges", t.text)
 
     def test_python(self):
-        self.check("python", "0.1.0", PDB)
+        self.check("python", PDB)
 
-    def test_python_of_the_second_release(self):
-        self.check("python", "0.2.0", PDB)
-        self.edit("    count += 1\n", "    breakpoint()\n    count += 1\n")
+    def test_pdb_outside_the_debugger(self):
+        self.workspace("python")
+        self.edit("    count += 1\n", "    __import__('pdb').set_trace()\n    count += 1\n")
         self.assertRegex(self.dlab("test unique-ids -t one-node -j 1", status=1), "next .*stopped in pdb.*`dlab debug`")
 
     @needs("gdb")
     def test_c(self):
-        self.check("c", "0.1.0", GDB)
+        self.check("c", GDB)
 
     @needs("dlv")
     def test_go(self):
-        self.check("go", "0.1.0", DELVE)
+        self.check("go", DELVE)
 
 
 class Python(DebugCase):
@@ -317,10 +314,7 @@ class JavaScript(DebugCase):
             self.ask(t, NODE, "continue", "TypeError")
             t.wait()
 
-    def test_an_old_sdk_to_the_end(self):
-        (self.work / "package.json").unlink()
-        shutil.copy(ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
-        self.edit('import * as dlab from "../dlab.js"', 'const dlab = require("../dlab.js")')
+    def test_to_the_end(self):
         output = self.dlab(f"debug --at {self.record()[6]}", typed="p count\ncontinue\n")
         self.assertRegex(output, r"\(node\) 5\n(.|\n)*no more input for n1")
         self.assertNotRegex(output, "diverges|Waiting for")

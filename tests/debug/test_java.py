@@ -2,13 +2,12 @@
 """`dlab debug` under jdb. usage: test_java.py [unittest's arguments]"""
 import pathlib
 import re
-import shutil
 import sys
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import main
 sys.dont_write_bytecode = True
-from run import ROOT, DebugCase, needs, snapshot  # noqa: E402
+from run import DebugCase, needs, snapshot  # noqa: E402
 from terminal import Terminal  # noqa: E402
 
 JDB = r"main\[1\] "
@@ -39,11 +38,11 @@ NODE = """public final class Main {
 
 @needs("jdb")
 class Java(DebugCase):
-    def flat_workspace(self):
-        shutil.unpack_archive(ROOT / "tests/compat/releases/e03e90db-java.tar.xz", self.work)
+    def project(self, node=NODE):
+        self.dlab("new java --lang java")
         self.work /= "java"
-        self.source = self.work / "unique-ids/Main.java"
-        self.source.write_text(NODE)
+        self.source = self.work / "src/main/java/unique_ids/Main.java"
+        self.source.write_text("package unique_ids; import dlab.Dlab; import dlab.Json; " + node)
 
     def from_the_verdict(self):
         verdict = self.dlab("test unique-ids -t restart --seed 1 -j 1 -v", status=1)
@@ -61,27 +60,17 @@ class Java(DebugCase):
         self.assertEqual(list(self.temporary.glob("dlab-*")), [])
 
     def test_project(self):
-        self.dlab("new java --lang java")
-        self.work /= "java"
-        head = "package unique_ids; import dlab.Dlab; import dlab.Json; "
-        (self.work / "src/main/java/unique_ids/Main.java").write_text(head + NODE)
+        self.project()
         self.from_the_verdict()
 
     def test_a_handler_that_takes_a_record(self):
-        self.dlab("new java --lang java")
-        self.work /= "java"
-        head = "package unique_ids; import dlab.Dlab; import dlab.Json; "
         record = "record Generate() { Generate { check(); } static void check() { System.out.flush(); } }"
         node = NODE.replace("long count;", f"long count; {record}").replace('"generate",', "Generate.class,")
-        (self.work / "src/main/java/unique_ids/Main.java").write_text(head + node.replace(" msg)", " msg, Generate g)"))
-        self.from_the_verdict()
-
-    def test_flat_workspace(self):
-        self.flat_workspace()
+        self.project(node.replace(" msg)", " msg, Generate g)"))
         self.from_the_verdict()
 
     def test_changed_code_and_an_editor(self):
-        self.flat_workspace()
+        self.project()
         events = self.record()
         with self.terminal(f"debug --at {events[6]}") as t:
             self.ask(t, JDB, "continue", "no more input for n1")
@@ -89,14 +78,14 @@ class Java(DebugCase):
         with self.terminal(f"debug --wait --at {events[6]}") as t:
             address = t.expect(r"listens on (127.0.0.1:\d+)")[1]
             with Terminal(["jdb", "-attach", address], self.work, self.env) as editor:
-                self.ask(editor, "> ", "stop at Main:6", "Set breakpoint")
+                self.ask(editor, "> ", "stop at unique_ids.Main:6", "Set breakpoint")
                 self.ask(t, "press Enter", "", "\n")
                 editor.expect("Breakpoint hit")
         self.edit("count++;", 'if (++count == 6) { node.log("stuck"); while (count > 0) { } }')
         with self.terminal(f"debug --at {events[6]}") as t:
             self.ask(t, JDB, "continue", r"\nstuck")
             t.type("\x03")
-            t.expect(r"\[1\] Main.onGenerate")
+            t.expect(r"\[1\] unique_ids.Main.onGenerate")
             self.leave(t, JDB)
 
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Runs the solutions that the last two releases showed, from git, with their own SDK copy and with today's.
+"""Runs the solutions that the last two supported releases showed, from git, with their own SDK copy and with today's.
 
 They are each lab's references and its finished walk. One may fail only for a bug that the changelog lists.
-A solution that is the same in both releases runs with today's SDK only once.
+A solution that is the same in the last release runs with today's SDK only once.
 """
 import argparse
 import concurrent.futures
@@ -16,7 +16,7 @@ from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 import walk_files
-from harness import RELEASES, ROOT, dlab, run, tally
+from harness import RELEASES, ROOT, SUPPORTED_RELEASES, dlab, run, tally
 from lab import Lab
 
 KINDS = ("walk", "python", "c", "go")
@@ -87,7 +87,7 @@ def main():
     if unknown := set(options.labs) - set(labs):
         parser.error(f"no such lab: {', '.join(unknown)}")
     with tempfile.TemporaryDirectory() as folder, concurrent.futures.ThreadPoolExecutor(options.j) as pool:
-        for commit in RELEASES[-2:]:
+        for commit in SUPPORTED_RELEASES[-2:]:
             if run("git", "-C", ROOT, "cat-file", "-e", commit, status=None).returncode:
                 tally.skip(commit, "the git history is not available")
                 continue

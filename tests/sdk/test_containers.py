@@ -2,7 +2,6 @@
 """The map and the list of the C SDK, also beside the dlab.h of the first release."""
 import pathlib
 import re
-import shutil
 import signal
 import subprocess
 import sys
@@ -41,14 +40,6 @@ class Containers(Case):
         subprocess.run(advice.replace("dlab new", f"{DLAB} new"), shell=True, cwd=work, check=True, capture_output=True)
         self.assertEqual((work / "dlab_containers.h").read_bytes(), (SDK / "dlab_containers.h").read_bytes())
         self.assertNotIn("dlab_containers.h", self.dlab("test echo -t one", cwd=work, status=None))
-
-    def test_an_old_workspace_gets_the_header_with_a_new_lab(self):
-        shutil.unpack_archive(ROOT / "tests/compat/releases/0.1.0.tar.xz", self.folder)
-        work = self.folder / "c"
-        before = (work / "dlab.h").read_bytes()
-        self.dlab("next kafka", cwd=work)
-        self.assertEqual((work / "dlab.h").read_bytes(), before)
-        self.compile(work, "-fsyntax-only")
 
 
 if __name__ == "__main__":

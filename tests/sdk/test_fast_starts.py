@@ -1,16 +1,15 @@
 #!/usr/bin/env python3
-"""Today's SDKs and each released copy get their language's fast start, in the sandbox and outside it."""
+"""Today's SDKs and those of each supported release get their language's fast start, in the sandbox and outside it."""
 import json
 import shutil
 import sys
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
-from harness import RELEASES, ROOT, SOAK, Case, main, run
+from harness import ROOT, SOAK, SUPPORTED_RELEASES, Case, main, run
 import workspace
 
 TODAY = "today"
-WITH_HOSTS = RELEASES[RELEASES.index("c79551a6"):]
 FIRST_HOSTED_STORM = 6
 LOGS_COMPILING = """import os, sys
 sys.addaudithook(lambda event, words: event == "compile" and os.write(2, f"compiles {words[1]}\\n".encode()))
@@ -22,12 +21,12 @@ def is_known(word):
 """
 
 
-def with_distinct_sdks(language, releases):
+def with_distinct_sdks(language):
     """One release for each version of the language's SDK, and then today's."""
     def version(release):
         return run("git", "-C", ROOT, "rev-parse", f"{release}:core/sdk/{language}", status=None).stdout
 
-    distinct = {version(release): release for release in releases}.values() if shutil.which("git") else releases
+    distinct = {version(release): release for release in SUPPORTED_RELEASES}.values() if shutil.which("git") else ()
     return *distinct, TODAY
 
 
@@ -77,7 +76,7 @@ class FastStarts(Case):
         node.write_text(lines + node.read_text())
 
     def test_python(self):
-        for release in with_distinct_sdks("python", RELEASES):
+        for release in with_distinct_sdks("python"):
             with self.subTest(release):
                 self.enter_workspace("python", release)
                 self.prepend(LOGS_COMPILING)
@@ -92,13 +91,13 @@ class FastStarts(Case):
         self.assertEqual(self.compiled_by("snapshot", "-t one -n 2 --box"), {"iterates.py"})
 
     def test_c(self):
-        for release in with_distinct_sdks("c", RELEASES):
+        for release in with_distinct_sdks("c"):
             with self.subTest(release):
                 self.enter_workspace("c", release)
                 self.assert_starts_by("checkpoint", "-t one -n 8")
 
     def check_hosts(self, language):
-        for release in with_distinct_sdks(language, WITH_HOSTS):
+        for release in with_distinct_sdks(language):
             with self.subTest(release):
                 self.enter_workspace(language, release)
                 self.assert_starts_by("host", "-t one -n 3")

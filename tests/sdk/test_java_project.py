@@ -41,20 +41,22 @@ class JavaProject(starters.StarterCase):
         self.assertIn("added the starter's Dlab.java", repairs)
         self.assertNotIn("moved", repairs)
 
-    def test_a_flat_workspace_keeps_its_layout(self):
+    def test_a_flat_workspace_gets_no_starters_and_keeps_its_files(self):
+        def files():
+            return {path: path.read_bytes() for path in work.rglob("*") if path.is_file() and ".dlab" not in path.parts}
         work = self.flat_workspace()
-        (work / "Dlab.java").unlink()
-        self.dlab("new", "--add", ".", cwd=work)
-        self.assertFalse((work / "src").exists())
-        for path in work.rglob("*.java"):
-            self.assertNotRegex(path.read_text(), r"(?m)^(package|import dlab)|\n\n\n", path)
-        self.assertIn('"bin/java/raft-kv","Main"', self.dlab(*GRADE, "java/raft-kv", cwd=self.folder))
+        before = files()
+        for command in "new --add .", "next raft-kv", "reset unique-ids":
+            self.assertIn("Java without packages", self.dlab(command, cwd=work, status=3))
+        self.assertEqual(files(), before)
 
-    @compiles
-    def test_a_flat_workspace_builds_with_its_old_sdk(self):
+    def test_flat_work_is_graded_only_with_its_own_sdk(self):
         work = self.flat_workspace()
-        self.dlab("new", "--add", ".", cwd=work)
-        self.check_validation(work, "kafka", self.command(work, "kafka"))
+        grade = [word.replace("raft-kv", "unique-ids") for word in GRADE]
+        self.assertIn('"bin/java/unique-ids","Main"', self.dlab(*grade, "java", cwd=self.folder))
+        (work / "Dlab.java").unlink()
+        for submission in "java", "java/unique-ids":
+            self.assertIn("Java without packages", self.dlab(*grade, submission, cwd=self.folder, status=3))
 
     @compiles
     def test_programs(self):

@@ -104,19 +104,6 @@ class CommonJs(Case):
             self.assertRegex((self.folder / "grades/grades.csv").read_text(), r'"ada",100,.*\n"bob",100,')
 
 
-class EarlierSdk(Case):
-    def test_grading_repairs_it_for_node_18(self):
-        shutil.unpack_archive(ROOT / "tests/compat/releases/c79551a6-interface.tar.xz", self.folder / "old")
-        student = self.folder / "class/ada"
-        shutil.copytree(self.folder / "old/javascript", student)
-        sdk = student / "dlab.js"
-        read_only = 'Object.defineProperty(Object.getPrototypeOf(performance), "now", { writable: false });\n'
-        sdk.write_text(read_only + sdk.read_text())  # so that every version behaves as Node.js 18 does
-        shutil.copy(ROOT / "solutions/echo/javascript/echo.js", student / "echo")
-        self.dlab(*"grade class --labs echo --seeds 1 --storms 1 -o grades --box none".split(), cwd=self.folder)
-        self.assertIn('"ada",100,', (self.folder / "grades/grades.csv").read_text())
-
-
 class Host(Case):
     def incarnations(self, count=2, script="echo/echo.js"):
         """What each incarnation wrote, up to the host's end."""
@@ -220,12 +207,9 @@ class Host(Case):
         self.assertIn("runtime cannot be reused: it loads node:net", said)
 
     @soak_only
-    def test_storms_too_and_an_old_sdk(self):
+    def test_storms_too(self):
         source = (ROOT / "solutions/broadcast/javascript/broadcast.js").read_text()
         self.check_traces(source + 'import fs from "fs";', "broadcast", "storm", 7)
-        (self.work / "package.json").unlink()
-        shutil.copy(ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
-        self.check_traces(source.replace(IMPORT, REQUIRE) + 'const fs = require("fs");', "broadcast", "storm", 7)
 
 
 main()

@@ -139,18 +139,6 @@ class Project(starters.StarterCase):
         self.assertIn("found no code for echo", self.repairs("work", status=3))
 
     @slow
-    def test_old_sdk_copy(self):
-        self.use_old_workspace()
-        self.expect_full_points("workspace")
-        self.dlab("test", "echo", "--seed", "1", "-j", "1")
-        self.dlab("next", "raft")
-        self.command(self.work, "raft")
-        (self.work / "dlab.rs").unlink()  # an upgrade that keeps dlab_json.rs and rust.mk
-        self.dlab("new", "--add", ".")
-        shutil.copy(workspace.HERE / "rust_convert.rs", self.work / "echo/main.rs")
-        self.call(self.work, *self.command(self.work, "echo"))
-
-    @slow
     def test_no_warnings_in_either_edition(self):
         self.dlab("new", "--add", ".")
         shutil.copy(workspace.HERE / "rust_convert.rs", self.work / "cap/src/main.rs")

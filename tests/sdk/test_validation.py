@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
-"""Starters in Python, C and Go validate requests, also in a workspace with the SDK of an earlier release."""
-import json
+"""Starters in Python, C and Go validate requests."""
 import pathlib
 import shutil
 import subprocess
@@ -43,30 +42,6 @@ class Validation(starters.StarterCase):
     def need_go(self):
         if not shutil.which("go") or subprocess.run(["go", "doc", "time.UnixMilli"], capture_output=True).returncode:
             self.skipTest("Go 1.17 or newer is not installed")
-
-    def check_old_workspaces(self, language, sdk):
-        for release, words in (("0.1.0", ["next", "kafka"]), ("0.2.0", ["reset", "kafka"])):
-            shutil.unpack_archive(ROOT / f"tests/compat/releases/{release}.tar.xz", self.folder / release)
-            work = self.folder / release / language
-            before = (work / sdk).read_bytes()
-            if words[0] == "reset":  # it restores a lab that dlab.json already lists
-                config = json.loads((work / "dlab.json").read_text())
-                config["labs"]["kafka"] = json.loads((self.folder / "0.1.0" / language / "dlab.json").read_text())[
-                    "labs"]["kafka"]
-                (work / "dlab.json").write_text(json.dumps(config))
-            self.dlab(*words, cwd=work)
-            self.check_validation(work, "kafka", self.command(work, "kafka"))
-            self.assertEqual((work / sdk).read_bytes(), before)
-
-    def test_old_python_sdks(self):
-        self.check_old_workspaces("python", "dlab.py")
-
-    def test_old_c_sdks(self):
-        self.check_old_workspaces("c", "dlab.h")
-
-    def test_old_go_sdks(self):
-        self.need_go()
-        self.check_old_workspaces("go", "dlab.go")
 
 
 main()

@@ -11,6 +11,7 @@
 #include "node_steps.h"
 #include "runfile.h"
 #include "scratch.h"
+#include "sdk_version.h"
 #include "step_list.h"
 #include "store_meta.h"
 
@@ -199,7 +200,9 @@ static int prepare(struct session *s, struct err *e)
 		return err_wrap(e, "this run cannot be replayed under a debugger");
 	if (choose_step(s, e) != 0)
 		return -1;
-	return rerun_open_free(&s->rerun, s->workspace, s->path, s->file, s->options->command, e);
+	if (rerun_open_free(&s->rerun, s->workspace, s->path, s->file, s->options->command, e) != 0)
+		return -1;
+	return sdk_check_command(s->rerun.cwd, s->rerun.argv, e);
 }
 
 static int open_run(const struct options *o, const struct workspace *w, const char *path)

@@ -378,10 +378,10 @@ static int make(struct making *m, const struct options *o, struct err *e)
 		return cmd_world(e);
 	}
 	print_done(m);
-	int sdk = sdk_version_in(m->dir);
-	if (sdk > 0 && sdk < SDK_CURRENT)
-		printf("\nYour SDK copy (version %d) still works. `dlab guide upgrading` explains how to get version %d.\n", sdk,
-			SDK_CURRENT);
+	if (sdk_check(m->dir, e) != 0)
+		fprintf(stderr, "\nwarning: %s\n", e->text);
+	else if (sdk_version_in(m->dir) == 2)
+		printf("\nYour SDK copy is from dlab 0.2.0. `dlab guide upgrading` explains how to get the current one.\n");
 	return EXIT_PASSED;
 }
 

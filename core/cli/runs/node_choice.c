@@ -74,7 +74,12 @@ static int lock_builds(const struct workspace *w)
 int build_node(const struct workspace *w, const char *lab, run_command *run)
 {
 	struct err e = { "" };
-	if (!json_get(json_get(json_get(w->doc, "labs"), lab), "build"))
+	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
+	if (entry && sdk_check(w->root, &e) != 0) { /* before the compiler can report what an old SDK lacks */
+		cmd_world(&e);
+		return EXIT_USAGE;
+	}
+	if (!json_get(entry, "build"))
 		return 0;
 	if (sdk_has_faulty_lists(w->root))
 		fprintf(stderr, "warning: %s\n", SDK_FAULTY_LISTS);
@@ -99,8 +104,9 @@ int prepare_node(const struct command *c, const struct workspace *w, const struc
 	}
 	if (!r->after && workspace_is_mit(w->doc) && (r->in_container || r->build != command_run))
 		return cmd_usage(c, "a checkout of MIT 6.5840 runs only on sim and proc, without --box");
-	if (!r->after && build_node(w, r->lab->id, r->build) != 0)
-		return EXIT_FAILED;
+	int rc = r->after ? 0 : build_node(w, r->lab->id, r->build);
+	if (rc != 0)
+		return rc;
 	char **words = r->after ? NULL : workspace_command(w, r->lab->id, &e);
 	if (!r->after && !words)
 		return cmd_usage(c, "%s", e.text);
@@ -112,7 +118,7 @@ int prepare_node(const struct command *c, const struct workspace *w, const struc
 	}
 	*argv = resolve_on_fabric(r, r->after ? r->after : words, *cwd, &e);
 	command_free(words);
-	return *argv ? 0 : cmd_usage(c, "%s", e.text);
+	return *argv && sdk_check_command(*cwd, *argv, &e) == 0 ? 0 : cmd_usage(c, "%s", e.text);
 }
 
 /* Asks the sandbox itself, so that links, toolchains and the hidden reference solutions need no rules here. */

@@ -10,7 +10,7 @@
 /* The lab that is named, or inferred from the folder (arguments.h); else the first that is not passed yet. */
 int choose_lab(const struct command *, const struct cmd_words *, const struct workspace *, const struct lab **);
 
-/* Runs the lab's build command, if it has one. Commands in one workspace take turns. */
+/* Checks the SDK, and runs the lab's build command if it has one. Commands in one workspace take turns. */
 int build_node(const struct workspace *, const char *lab, run_command *);
 
 struct node_request {

@@ -202,8 +202,6 @@ static int check_push(const struct grade_options *o)
 	struct err e = { "" };
 	if (push_check_url(o->push, &e) != 0)
 		return cmd_usage(&cmd_grade, "--push: %s", e.text);
-	if (!push_url_has_scheme(o->push))
-		fprintf(stderr, "dlab grade: --push: the URL does not start with https://, so the token is sent unencrypted\n");
 	if (!*o->token && !o->dry_run)
 		return cmd_usage(&cmd_grade, "--push needs a Canvas access token in the environment variable " GRADE_TOKEN);
 	if (push_check_token(o->token, &e) != 0)

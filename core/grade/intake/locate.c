@@ -6,6 +6,7 @@
 
 #include "encoding.h"
 #include "files.h"
+#include "language_table.h"
 #include "registry.h"
 #include "starter_kit.h"
 #include "workspace.h"
@@ -287,6 +288,8 @@ static int infer_entry(struct intake *in, const char *reason, json_t **entry, st
 	const char *layout = starter_kit_language(in, file);
 	if (layout && strcmp(layout, "java") == 0)
 		return infer_java_project(in, file, reason, entry, e);
+	if (layout && strcmp(layout, "java-flat") == 0)
+		return err_set(e, FLAT_JAVA_REFUSAL);
 	const char *folder = path_parent(&in->arena, file), *extension = path_extension(file);
 	bool is_member = cargo_submission_is_member(in, file);
 	if (is_member)

@@ -231,25 +231,6 @@ static int repair_text(struct intake *in, const char *file, bool is_program, str
 	return rc;
 }
 
-/* The dlab.js of 0.3.0 works on a student's Node.js 20, but throws on a grader's Node.js 18. */
-static int repair_javascript_sdk(struct intake *in, const char *file, struct err *e)
-{
-	static const char writable[] =
-		"Object.defineProperty(performance, \"now\", { writable: true, configurable: true })";
-	const char *path = intake_path(in, file), *at = NULL;
-	struct buf text = BUF_EMPTY;
-	int rc = 0;
-	if (file_read(path, SCRIPT_BYTES, &text, &(struct err){ "" }) == 0)
-		at = strstr(buf_cstr(&text), "performance.now = () => (Timeout.node?.now()");
-	if (at) {
-		const char *fixed = arena_printf(&in->arena, "%.*s%s%s", (int)(at - text.s), text.s, writable, strchr(at, '.'));
-		intake_repaired(in, "made %s work on Node.js 18", file);
-		rc = file_replace(path, slice_of(fixed), e);
-	}
-	buf_done(&text);
-	return rc;
-}
-
 static int repair_file(struct intake *in, const json_t *entry, const char *file, struct err *e)
 {
 	const json_t *build = json_get(entry, "build");
@@ -272,8 +253,6 @@ static int repair_file(struct intake *in, const json_t *entry, const char *file,
 	bool sensitive = executed || word_in(extension, ".sh .mk") || word_in(path_name(file), "Makefile go.mod") ||
 		(kind == UTF16_TEXT && path_is_source(file));
 	if (sensitive && kind < LINUX_BINARY && repair_text(in, file, is_program, e) != 0)
-		return -1;
-	if (word_in(path_name(file), "dlab.js") && repair_javascript_sdk(in, file, e) != 0)
 		return -1;
 	if (executed && !was_executable)
 		intake_repaired(in, "made %s executable", file);

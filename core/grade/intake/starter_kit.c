@@ -23,7 +23,7 @@ int starter_kit_make(const char *folder, const char *course, struct err *e)
 	int rc = folder_make(folder, e);
 	for (size_t i = 0; language_at(i) && rc == 0; i++) {
 		char *workspace = xasprintf("%s/%s", folder, language_at(i)->name);
-		rc = make_workspace(workspace, language_at(i)->name, course, e);
+		rc = language_at(i)->template ? make_workspace(workspace, language_at(i)->name, course, e) : 0;
 		free(workspace);
 	}
 	return rc;
@@ -82,6 +82,12 @@ static bool sources_mention(struct intake *in, const char *extensions, const cha
 	return false;
 }
 
+static bool lacks_flat_java_sdk(struct intake *in)
+{
+	return sources_mention(in, ".java", "new Dlab(") && !sources_mention(in, ".java", "import dlab.") &&
+		!(intake_find(in, "Dlab.java") && intake_find(in, "Json.java") && intake_find(in, "java.mk"));
+}
+
 /* Python searches the script's own folder for modules. */
 static const char *script_folder(struct intake *in, const json_t *entry)
 {
@@ -112,11 +118,6 @@ int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 		{ "javascript", "package.json", NULL, ".js", "from \"../dlab" },
 		{ "javascript", "package.json", NULL, ".js", "from '../dlab" },
 		{ "javascript-commonjs", "dlab.js", NULL, ".js", "../dlab" },
-		{ "java-flat", "Dlab.java", "java.mk", ".java", "Dlab" },
-		{ "java-flat", "Json.java", "java.mk", ".java", "Dlab" },
-		{ "java-flat", "JsonRecords.java", "java.mk", ".java", "JsonRecords." },
-		{ "java-flat", "NodeFuture.java", "java.mk", ".java", "NodeFuture<" },
-		{ "java-flat", "java.mk", "java.mk", ".java", "main" },
 		{ "rust", "dlab.rs", "rust.mk", ".rs", "fn main" },
 		{ "rust", "dlab_json.rs", "rust.mk", ".rs", "fn main" },
 		{ "rust-make", "rust.mk", "rust.mk", ".rs", "fn main" },
@@ -126,6 +127,8 @@ int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 		{ "rust", "dlab_hmac.rs", NULL, ".rs", "mod dlab_hmac;" },
 	};
 	struct slice tool = slice_of(starter_kit_build_tool(json_get(entry, "build")));
+	if (slice_is(tool, "java.mk") && lacks_flat_java_sdk(in))
+		return err_set(e, FLAT_JAVA_REFUSAL);
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
 		const char *file = parts[i].file;
 		if ((parts[i].tool && !slice_is(tool, parts[i].tool)) || intake_find(in, file) ||

@@ -36,15 +36,10 @@ static bool is_one_word(const char *text, bool ascii)
 	return true;
 }
 
-bool push_url_has_scheme(const char *url)
-{
-	return strstr(url, "://");
-}
-
 int push_check_url(const char *url, struct err *e)
 {
 	bool is_http = !strncasecmp(url, "https://", strlen("https://")) || !strncasecmp(url, "http://", strlen("http://"));
-	if (!*url || (push_url_has_scheme(url) && !is_http))
+	if (!is_http)
 		return err_set(e, "the URL must start with https://, as in " CANVAS_URL_FORM);
 	if (!is_one_word(url, false) || strpbrk(url, "?#"))
 		return err_set(e, "the URL must not contain white space, \"?\" or \"#\"; its form is " CANVAS_URL_FORM);

@@ -21,8 +21,6 @@ struct push_report {
 	json_t *unsent;   /* borrowed; gets sentences that name those without a score, or left after a stop */
 };
 
-/* Without one, the request uses plain HTTP. */
-bool push_url_has_scheme(const char *url);
 /* -1 and an error if the value cannot be put into a request. The error never contains the token. */
 int push_check_url(const char *url, struct err *);
 int push_check_token(const char *token, struct err *);

@@ -11,6 +11,7 @@
 #include "lab_tests.h"
 #include "language_table.h"
 #include "locate.h"
+#include "sdk_version.h"
 #include "starter_kit.h"
 #include "stranger.h"
 #include "toolchain.h"
@@ -129,6 +130,15 @@ static bool runs_as_starter(struct intake *in, const struct workspace *w)
 	return same;
 }
 
+/* Before the build, whose failure would count as the student's. */
+static int check_sdk(const struct workspace *w, const char *lab, struct err *e)
+{
+	char **command = workspace_command(w, lab, e);
+	int rc = command && sdk_check(w->root, e) == 0 ? sdk_check_command(w->root, command, e) : -1;
+	command_free(command);
+	return rc;
+}
+
 static int grade_workspace(const struct lab_job *of_class, struct intake *in, bool has_starter_code, struct err *e)
 {
 	struct grading with_image = *of_class->grading, *g = &with_image;
@@ -139,7 +149,7 @@ static int grade_workspace(const struct lab_job *of_class, struct intake *in, bo
 		return err_errno(e, "cannot enter %s", in->root);
 	if (workspace_open(&w, e) != 0)
 		return -1;
-	int rc = lab_build_prepare_tools(g, in, &w, e);
+	int rc = check_sdk(&w, in->lab, e) == 0 ? lab_build_prepare_tools(g, in, &w, e) : -1;
 	if (rc == 0 && has_starter_code && runs_as_starter(in, &w))
 		rc = add_note(job, NOTE_ATTENTION | NOTE_STARTER,
 			arena_printf(&in->arena, "%s: the code is the unchanged starter", job->lab->id), e);

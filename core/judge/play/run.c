@@ -42,6 +42,7 @@
 #include "scenario_test.h"
 #include "scene.h"
 #include "scratch.h"
+#include "sdk_version.h"
 #include "server_node.h"
 #include "slips.h"
 #include "sock.h"
@@ -581,6 +582,8 @@ static int accept_verdict(struct play *p, struct err *e)
 
 static int run_open(struct play *p, struct run_repeats *repeats, keep_fn keep, void *ctx, struct err *e)
 {
+	if (sdk_check_command(p->spec->cwd, p->spec->argv, e) != 0)
+		return -1;
 	struct run_attempt attempt = run_attempt_begin(p, repeats);
 	/* Before the fabric keeps this thread on one core: the writer's thread is to use the others. */
 	if (p->spec->store_path && !p->spec->store_failed_only && open_store(p, e) != 0)

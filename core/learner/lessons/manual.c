@@ -32,16 +32,10 @@ const struct manual_start manual_starts[] = {
 };
 
 const struct manual_alias manual_aliases[] = {
-	{ "commands", "workspace", "Commands" },
 	{ "container", "install", "The course container" },
 	{ "debugger", "debugging", "Using a debugger" },
 	{ "explore", "faults", "Exploring fault schedules" },
 	{ "graders", "own-lab", "Grader programs" },
-	{ "isolation", "histories", "Isolation levels" },
-	{ "network", "dashboard", "The Network view" },
-	{ "platforms", "grading", "Steps for each platform" },
-	{ "site", "course", "The course as a web site" },
-	{ "syllabus", "course", "A syllabus" },
 	{ 0 },
 };
 

@@ -7,7 +7,6 @@
 #include "catalogue.h"
 #include "course_view.h"
 #include "files.h"
-#include "java_flat.h"
 #include "lesson_language.h"
 
 enum { REMARKS_MAX = 1 << 16, SNIPPETS_MAX = 1 << 20 };
@@ -198,22 +197,19 @@ static int write_starter(const char *home, const struct language *l, const struc
 int starter_make(const char *home, const struct language *l, const struct lab *lab, bool challenge, const char *to,
 	struct err *e)
 {
+	if (!l->template)
+		return err_set(e, FLAT_JAVA_REFUSAL);
 	challenge |= course_requires_challenge(lab, SLICE_NONE);
 	char *folder = catalogue_folder(home, lab->id);
 	const char *own = lab->calls && !l->makefile && !l->commonjs ? l->name : l->folder; /* raw sockets need no SDK */
 	char *start = xasprintf("%s/start/%s", folder ? folder : "", own);
 	char *sources = l->sources ? xasprintf("%s/%s", to, l->sources) : xstrdup(to);
-	char *main_file = xasprintf("%s/%s", sources, l->starter);
-	bool converts = l->flat && !file_exists(main_file);
 	bool has_calls = lab->kind == LAB_LINES && lab->calls;
 	int rc = 0;
 	if (file_is_folder(start) && !(challenge && has_calls))
 		rc = folder_copy_new(start, sources, leave_out, e) == 0 ? 1 : -1;
 	else if (has_calls)
 		rc = write_starter(home, l, lab, folder ? folder : "", challenge, sources, e) == 0 ? 1 : -1;
-	if (rc == 1 && converts && java_flat_convert(main_file, e) != 0)
-		rc = -1;
-	free(main_file);
 	if (rc == 1 && l->commonjs) {
 		char *file = xasprintf("%s/%s.js", to, lab->id);
 		rc = commonjs_convert(file, e) == 0 ? 1 : -1;

@@ -6,7 +6,6 @@
 
 #include "cargo_workspace.h"
 #include "files.h"
-#include "java_flat.h"
 #include "language.h"
 #include "locked_folder.h"
 #include "sdk_version.h"
@@ -71,13 +70,11 @@ int workspace_write(const char *folder, const json_t *doc, struct err *e)
 
 int workspace_copy_sdk(const char *home, const struct language *language, const char *folder, struct err *e)
 {
-	int rc = 0;
+	int rc = language->template ? 0 : err_set(e, FLAT_JAVA_REFUSAL);
 	for (const struct sdk_file *f = language->sdk; f->from && rc == 0; f++) {
 		char *from = xasprintf("%s/core/sdk/%s", home, f->from), *to = xasprintf("%s/%s", folder, f->to);
 		if (!file_exists(to) && !(f->optional && !file_exists(from))) {
 			rc = file_copy_new(from, to, e);
-			if (rc == 0 && language->flat && strstr(f->to, language->ending))
-				rc = java_flat_convert(to, e);
 			if (rc == 0 && language->commonjs)
 				rc = commonjs_convert(to, e);
 		}
