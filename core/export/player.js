@@ -15,7 +15,7 @@
   const run = JSON.parse(document.getElementById("run").textContent);
   const $ = (id) => document.getElementById(id);
   const QUIET = new Set(["", "show", "state", "arm", "ready", "lint", "queue", "cost"]);
-  const ROWS_BEFORE = 14, ROWS_AFTER = 5, CHAIN = 8, LANE = 22, LANES_DRAWN = 16, KEEP = 200, COLUMNS = 24;
+  const ROWS_BEFORE = 8, ROWS_AFTER = 3, CHAIN = 8, LANE = 22, LANES_DRAWN = 16, KEEP = 200, COLUMNS = 24;
 
   let now = 0;
   const events = run.events.map((e, i) => ({
@@ -376,11 +376,17 @@
 
   const nextProof = () => go(evidence.find((i) => i > at) ?? evidence[0] ?? last);
 
+  /* A verdict writes value=105 and n3 -> n2, and this page "value": 105 and n3 → n2. */
+  const normalized = (text) => text.toLowerCase().replace(/["\\]/g, "").replace(/[:=] ?/g, "=").replace(/ ?(->|→) ?/g, "→");
+
+  /* A number matches only as a whole, so 105 does not find 1050. */
+  const pattern = (word) => new RegExp(word.replace(/[.*+?^${}()|[\]]/g, "\\$&").replace(/^\d/, "(?<!\\d)$&").replace(/\d$/, "$&(?!\\d)"));
+
   function find(by) {
-    const word = $("find").value.toLowerCase();
-    const has = (e) => `${say(e)} ${e.text}`.toLowerCase().includes(word);
-    const n = word ? events.filter(has).length : 0;
-    $("found").textContent = word ? `${n} found` : "";
+    const words = normalized($("find").value).split(/\s+/).filter(Boolean).map(pattern);
+    const has = (e) => e.kind && words.every((word) => word.test(e.searched ??= normalized(`${seconds(e)} ${say(e)} ${body(e)}`)));
+    const n = words.length ? events.filter(has).length : 0;
+    $("found").textContent = words.length ? `${n} found` : "";
     for (let k = 1; n && k <= events.length; k++) {
       const i = (at + by * k + events.length * 2) % events.length;
       if (has(events[i])) return go(i);
@@ -423,6 +429,7 @@
   const whole = events[last].t - events[0].t;
   $("speed").value = whole < 3e6 ? "0.05" : whole < 20e6 ? "0.2" : "1";
   $("player").hidden = false;
+  document.querySelector("[data-do=proof]").hidden = !evidence.length;
   const lastQueued = events.findLastIndex((e) => e.kind === "queue");
   const underLoad = events.findLastIndex((e) => e.i < lastQueued && !mute(e));
   go(evidence.length ? evidence[evidence.length - 1] : Math.max(0, underLoad));

@@ -116,6 +116,28 @@ def finds(browser, _):
     need(browser.run("parseInt(document.getElementById('found').textContent)") > 4, "too few")
 
 
+def finds_what_a_verdict_prints(browser, folder):
+    wrong = ROOT / "tests/wrong/broadcast/fire_and_forget.py"
+    browser.open(page_of(folder, "lost.html", *"test broadcast -t loss --seed 3 -- python3".split(), wrong))
+    for words in "n3 -> n2 value=105 LOST", 'drop "value":105 n3 → n2':
+        browser.run(f"document.getElementById('find').value = {words!r}; document.getElementById('find').focus()")
+        browser.key("Enter")
+        here = browser.run("document.querySelector('#flow .here').textContent")
+        need("n3 → n2 drop gossip lost" in here and "105" in here, words, "found", here)
+        need(browser.run("document.getElementById('found').textContent") == "1 found", words, "finds others")
+
+
+def controls_and_message_are_in_view(browser, _):
+    for width, height in (1280, 800), (900, 800), (375, 667):
+        browser.page("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
+        browser.run("document.getElementById('bar').scrollIntoView()")
+        for part in "#bar", "#event pre", "#flow .here":
+            top = browser.run(f"document.querySelector('{part}').getBoundingClientRect().top")
+            need(-1 < top < height - 20, part, "is at", top, "with a width of", width)
+        need(browser.run("document.documentElement.scrollWidth") <= width, "it scrolls sideways at", width)
+    browser.page("Emulation.clearDeviceMetricsOverride")
+
+
 # --- a long run: its size ---
 
 def is_small(browser, folder):
@@ -171,7 +193,8 @@ def a_measured_run_shows_its_queues(browser, folder):
 
 
 CHECKS = [opens_at_the_evidence, the_picture_marks_the_failure, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged,
-          finds, is_small, hostile_texts_do_nothing, numbers_keep_their_digits, a_measured_run_shows_its_queues]
+          finds, finds_what_a_verdict_prints, controls_and_message_are_in_view, is_small,
+          hostile_texts_do_nothing, numbers_keep_their_digits, a_measured_run_shows_its_queues]
 
 
 def main():
