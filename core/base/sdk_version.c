@@ -99,7 +99,7 @@ static int declared_protocol(const char *folder)
 	return protocol;
 }
 
-/* The dlab.js of 0.3.0 throws on Node.js 18, so it could pass for a student and earn nothing on the grader's machine. */
+/* The dlab.js of 0.3.0 throws on Node.js 18, so it could pass for a student and earn nothing when graded. */
 static bool is_javascript_of_0_3(const char *folder, const struct language *l)
 {
 	if (strcmp(l->name, "javascript") != 0)
