@@ -46,9 +46,8 @@ SYMPTOMS = [
 ]
 
 # A topic that is no page of its own, and a phrase of the section that it opens.
-FORMER_PAGES = {"commands": "Exit status", "container": "--build-arg", "debugger": "--wait", "explore": "--schedule",
-                "graders": "dlab_grader", "isolation": "G-single", "network": "one-way cut", "site": "dlab site",
-                "platforms": "Download Submissions", "syllabus": "14 weeks"}
+FORMER_PAGES = {"container": "--build-arg", "debugger": "--wait", "explore": "--schedule",
+                "graders": "dlab_grader"}
 
 REFERENCE_PAGES = ["fast-starts", "fault-models", "glossary", "limits", "performance", "protocol", "sdk", "systems"]
 NEED_OTHER_SOFTWARE = ["serving", "mit"]  # so check-tutorial.py cannot run its first commands

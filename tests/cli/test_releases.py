@@ -12,6 +12,9 @@ from learner_fixtures import LearnerTest
 from release_fixtures import EXPLORE, NUMBERS, acknowledged, flags, json_keys, listed, serve_data
 from serving import eventually
 
+# In 0.11.0, these served only older programs. The changelog gives their upgrade steps.
+REMOVED = {"kit_0_1.h", ".labs.tests.being_checked", ".labs.optional_tests.being_checked"}
+
 
 class First(LearnerTest):
     commit = "7406937"
@@ -148,7 +151,7 @@ class Programs:
     compiled = set()  # shared by all releases, so a file that a release did not change is compiled once
 
     def assert_kept(self, then, now, what):
-        self.assertEqual(set(then) - set(now), set(), what)
+        self.assertEqual(set(then) - set(now) - REMOVED, set(), what)
 
     def test_commands_flags_and_demos(self):
         self.assertIn("-t, --test", self.then["commands"]["test"])
