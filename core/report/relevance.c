@@ -68,7 +68,7 @@ bool warning_is_relevant(const struct result *r, const struct warning *w)
 			advice_basis_of(r->explanation) <= ADVICE_GUESS;
 	case WARNING_UNEXPECTED_KEY:
 	case WARNING_NO_SRC:
-		return r->kind == FINDING_OTHER || r->kind == FINDING_NODE;
+		return r->kind == FINDING_OTHER;
 	default:
 		return true;
 	}

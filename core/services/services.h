@@ -43,8 +43,4 @@ bool services_handle(struct services *, int service, struct slice src, struct sl
 /* As in Maelstrom, a request without a msg_id now gets a reply too, whose in_reply_to is null. */
 void services_answer_all(struct services *);
 
-/* Appends what the service holds, as one JSON object for people. "keys" has one array for each key, in the order of
- * their first use: the key and its value, or for lww-kv its value at each replica; null where there is none. */
-void services_print(struct buf *, const struct services *, int service);
-
 #endif

@@ -204,7 +204,6 @@ static void lose(struct board *b, int node, int column, uint32_t ms)
 	memcpy(r->lost, c->text, sizeof r->lost);
 	r->lost_ms = ms;
 	r->lost_column = b->column[column].born;
-	r->lost_tone = c->tone;
 	r->lost_settled = c->held == HELD_SETTLED;
 }
 
@@ -352,7 +351,7 @@ static void see_vote(struct board *b, const struct lanes *lanes, const struct ev
 static void see_state(struct board *b, const struct lanes *lanes, const struct event *e)
 {
 	char room[2 * BOARD_TEXT];
-	struct board_row *r = &b->row[e->src], before = *r;
+	struct board_row *r = &b->row[e->src];
 	int64_t term = -1;
 	shorten_copy(r->role, sizeof r->role, plain(json_member(e->text, "role"), room, sizeof room));
 	r->leads = is_first(r->role);
@@ -361,8 +360,6 @@ static void see_state(struct board *b, const struct lanes *lanes, const struct e
 	r->tone = told ? tone_of(b, json_member(e->text, "term")) : 0;
 	write_note(r, e->text);
 	see_vote(b, lanes, e);
-	if (strcmp(before.role, r->role) != 0 || before.term != r->term)
-		r->role_ms = ms_of(e);
 }
 
 /* A node reports only its current vote after a restart. Those of earlier terms are history, and remain true. */

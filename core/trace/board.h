@@ -59,14 +59,12 @@ struct board_row {
 	char note[48];       /* the rest of its last report */
 	int32_t term;        /* -1: it has said none */
 	uint8_t tone;        /* of that term */
-	uint32_t role_ms;    /* since when it has this role in this term */
 	bool leads;
 	bool started;        /* at least once */
 	bool has_finished;   /* it is down because its job is done */
 	char lost[BOARD_TEXT]; /* what was last taken out of a cell for something else */
 	uint32_t lost_ms;
 	uint32_t lost_column; /* its `born` */
-	uint8_t lost_tone;
 	bool lost_settled;
 };
 

@@ -69,14 +69,6 @@ enum item_mark drawing_mark(struct slice object)
 	return slice_is(mark, "\"faint\"") ? ITEM_FAINT : slice_is(mark, "\"gone\"") ? ITEM_GONE : ITEM_PLAIN;
 }
 
-int drawing_find(const struct drawing_picture *p, const char *at)
-{
-	for (int i = 0; i < p->items; i++)
-		if (strcmp(p->item[i].at, at) == 0)
-			return i;
-	return -1;
-}
-
 /* --- pictures --- */
 
 /* Removes "KIND:" from `what`; -1: it names no picture. */

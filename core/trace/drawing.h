@@ -70,8 +70,6 @@ bool drawing_names_picture(struct slice what);
 void drawing_show(struct drawing *, struct slice what, struct slice cell, struct drawing_source);
 void drawing_forget_node(struct drawing *, int node);
 
-/* The index of the item with this `at`; -1: none. */
-int drawing_find(const struct drawing_picture *, const char *at);
 /* Copies a key of a JSON object, a string or a number, as text. False, and "", if there is none. */
 bool drawing_text(struct slice object, const char *key, char out[DRAWING_NAME]);
 /* The same for a value, such as an element of a list. */

@@ -92,13 +92,8 @@ static void sent(const struct observation *o)
 	*latest = text;
 }
 
-#define EXECUTED_TABLE [EXECUTED] = { "Executed requests and the sum, from the replies", "number", ROWS_NODE_HISTORY }
-
 const struct lab_picture pbft_picture = {
-	.table = { { "Each replica's furthest phase, with the digest", "number", ROWS_NODE_HISTORY }, EXECUTED_TABLE },
+	.table = { { "Each replica's furthest phase, with the digest", "number", ROWS_NODE_HISTORY },
+		[EXECUTED] = { "Executed requests and the sum, from the replies", "number", ROWS_NODE_HISTORY } },
 	.timeline = "What each replica sends", .memory = sizeof(struct votes_sent), .reply = reply, .send = sent,
-};
-
-const struct lab_picture ledger_picture = {
-	.table = { EXECUTED_TABLE }, .timeline = "Messages between replicas", .shows = TIMELINE_MESSAGES, .reply = reply,
 };

@@ -7,8 +7,7 @@
 
 extern const struct lab_picture bank_picture, broadcast_picture, cap_picture, counter_picture, crdt_picture,
 	echo_picture, ids_picture, kademlia_picture, kafka_picture, kv_history_picture, kv_replicas_picture,
-	lamport_picture,
-	ledger_picture, mapreduce_picture, membership_picture, pbft_picture, raft_picture, shard_picture, sockets_picture,
+	lamport_picture, mapreduce_picture, membership_picture, pbft_picture, raft_picture, shard_picture, sockets_picture,
 	raft_kv_picture, vector_picture;
 
 /* The table of a key-value store, and the handler that fills it. */

@@ -38,7 +38,6 @@ struct zab_position {
 
 /* What a node has committed itself to in the messages checked so far. */
 struct zab_node {
-	int64_t proposed_epoch; /* of its last new_epoch */
 	int64_t promised;
 	int promised_to;
 	struct zab_position saved;

@@ -406,10 +406,8 @@ static void record_sent(struct zab *z, struct play *p, const struct message *m)
 	struct member *sender = &epoch->member[m->e->src];
 	record_txns(z, p, m);
 	sender->candidate |= m->kind == NEW_EPOCH;
-	if (m->kind == NEW_EPOCH) {
+	if (m->kind == NEW_EPOCH)
 		z->new_epoch = m->e;
-		z->node[m->e->src].proposed_epoch = m->epoch;
-	}
 	if (m->kind == APPLY)
 		z->reported[m->e->src] = m->zxid;
 	if (m->kind == ACK_EPOCH && !sender->promise) {

@@ -84,7 +84,9 @@ static void test_an_item_belongs_to_its_last_node(void **state)
 	show(r, 0, "axis:t", "\"at\":1,\"text\":1");
 	struct event restart = next_event(r, EVENT_START, 0, "");
 	board_apply(&r->board, &r->lanes, &restart);
-	assert_true(d->pictures == 1 && p->items == 2 && drawing_find(p, "b") < 0 && drawing_find(p, "c") == 1);
+	assert_true(d->pictures == 1 && p->items == 2);
+	assert_string_not_equal(p->item[0].at, "b");
+	assert_string_equal(p->item[1].at, "c");
 	show(r, 2, "graph:g", "\"cells\":[{\"at\":\"a\"},{\"at\":\"c\",\"text\":null},{\"at\":\"never\",\"text\":\"\"}]");
 	assert_true(d->pictures == 0 && d->used);
 }

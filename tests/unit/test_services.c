@@ -511,13 +511,6 @@ static void play(uint64_t seed, uint64_t requests_seed, struct buf *replies)
 		services_handle(s, (int)rng_below(&r, 3), slice_of(src), slice_of(body), replies);
 		buf_char(replies, '\n');
 	}
-	for (int service = 0; service < SERVICES; service++) {
-		size_t from = replies->n;
-		services_print(replies, s, service);
-		json_t *j = json_read((struct slice){ replies->s + from, replies->n - from }, NULL);
-		assert_true(json_is_object(j));
-		json_decref(j);
-	}
 	services_free(s);
 }
 
@@ -548,29 +541,6 @@ static void test_services_are_apart(void **state)
 	services_free(NULL);
 }
 
-static void test_print(void **state)
-{
-	(void)state;
-	static const char *const want[SERVICES] = {
-		"{\"state\":2,\"keys\":[[\"b\",1],[\"a\",2],[\"c\",null]],\"senders\":{\"n1\":2}}",
-		"{\"state\":0,\"keys\":[],\"senders\":{}}",
-		"{\"keys\":[]}",
-		"{\"next\":1}",
-	};
-	struct services *s = services_new(1);
-	ask_write(s, SERVICE_LIN_KV, "n1", "b", 1);
-	ask_write(s, SERVICE_LIN_KV, "n1", "a", 2);
-	ask_read(s, SERVICE_LIN_KV, "n1", "c");
-	assert_int_equal(ask(s, SERVICE_LIN_TSO, "n1", "\"type\":\"ts\"").value, 0);
-	for (int i = 0; i < SERVICES; i++) {
-		struct buf b = BUF_EMPTY;
-		services_print(&b, s, i);
-		assert_string_equal(b.s, want[i]);
-		buf_done(&b);
-	}
-	services_free(s);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -593,7 +563,6 @@ int main(void)
 		cmocka_unit_test(test_lww_exchanges),
 		cmocka_unit_test(test_same_seed_same_replies),
 		cmocka_unit_test(test_services_are_apart),
-		cmocka_unit_test(test_print),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

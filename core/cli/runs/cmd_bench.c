@@ -372,9 +372,6 @@ static void print_verdict(const struct session *s, struct bench_point *point)
 	point->job->result.switched_threads = false; /* or else it suggests `dlab shrink`, which needs a test */
 	report_find_source_lines(&report, false);
 	report_failure(stdout, &s->style, &report, &result);
-	if (point->job->result.kind == FINDING_NODE && !point->job->result.start_failed)
-		report_field(stdout, &s->style, "note", "this run can have more nodes, clients and requests than any test, so "
-			"a table of fixed size may be too small");
 	buf_done(&title);
 	buf_done(&command);
 	buf_done(&node_words);

@@ -205,12 +205,6 @@ void need_few_calls(struct play *p, int lesson_rule, uint64_t excess, const char
 			.claims = { CLAIM(call ? call->op->call_seq : 0, "got this call"), CLAIM_EXCESS(excess) });
 }
 
-void need_few_under(struct play *p, int lesson_rule, const char *what, int count, int most, const char *rule,
-	const char *hint)
-{
-	need_few_calls(p, lesson_rule, 0, what, count, most, rule, hint);
-}
-
 void need_many_calls(struct play *p, int lesson_rule, const struct op *refusal, const char *what, int count, int least,
 	const char *rule, const char *hint)
 {

@@ -81,10 +81,8 @@ void need_replies(struct play *, size_t mark);
 /* Makes the backends healthy, and repeats a call until it succeeds, which it must within the time. */
 void need_service_restored(struct play *, const struct op *(*send)(struct play *, int arg), int arg, int64_t limit_ms,
 	const char *hint);
-/* The same checks with the number of the lesson's rule, for a lab in which it differs from call to call. */
-void need_few_under(struct play *, int lesson_rule, const char *what, int count, int most, const char *rule,
-	const char *hint);
-/* The verdict cites `excess`, which is the first attempt beyond the limit. */
+/* These take the number of the lesson's rule, for a lab in which it differs from call to call.
+ * The verdict cites `excess`, which is the first attempt beyond the limit. */
 void need_few_calls(struct play *, int lesson_rule, uint64_t excess, const char *what, int count, int most,
 	const char *rule, const char *hint);
 /* The verdict cites `refusal`, which is the first call that should have succeeded; or NULL. */

@@ -140,7 +140,6 @@ static int64_t first_failure(struct round *r, size_t all)
 		const struct candidate *c = &r->candidates[r->number[i]];
 		if (fails_so(r->s, j)) {
 			r->s->events = j->result.events_n;
-			r->s->failure_ns = j->result.t_ns;
 			r->s->kept_fixes_times = r->s->fixes_times;
 			r->s->kept_n = c->n;
 			memcpy(r->s->kept, c->items, c->n * sizeof *c->items);

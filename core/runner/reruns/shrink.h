@@ -25,7 +25,6 @@ struct shrink {
 	bool fixes_times;       /* kept operations start when they did in `failure`; at the end: in the smallest run */
 	bool kept_fixes_times;  /* so they do in the smallest run so far */
 	uint64_t events;        /* of the smallest run so far */
-	int64_t failure_ns;     /* when that run fails; 0: none was found yet */
 	int64_t cpu_ns;         /* used so far */
 	size_t runs;            /* tried so far */
 	int64_t bare_ns;        /* when the run without any item breaks the rule in another failure; 0: it does not */

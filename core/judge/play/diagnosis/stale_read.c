@@ -80,7 +80,7 @@ const char *advise_stale_read(struct slip_search *s)
 	const struct event *wrong = wrong_event(p), *later[READS_MAX];
 	const struct event *call = wrong && wrong->kind == EVENT_REPLY ? trace_request(p->trace, wrong) : NULL;
 	size_t n = 0;
-	if (!call || p->result->kind == FINDING_NODE)
+	if (!call)
 		return NULL;
 	for (uint64_t seq = wrong->seq; seq > call->seq && n < READS_MAX; seq--) {
 		const struct event *e = trace_at(p->trace, seq);
