@@ -23,6 +23,20 @@ static inline bool slice_ends_with(struct slice text, const char *suffix)
 	return text.n >= n && memcmp(text.s + text.n - n, suffix, n) == 0;
 }
 
+/* Where the part first occurs, or NULL. */
+static inline const char *slice_find(struct slice text, const char *part)
+{
+	return text.n ? memmem(text.s, text.n, part, strlen(part)) : NULL;
+}
+
+static inline bool contains_any(const char *text, const char *const *parts, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (strstr(text, parts[i]))
+			return true;
+	return false;
+}
+
 /* True for the folder itself too. It compares only the strings. */
 static inline bool path_is_within(const char *path, const char *folder)
 {
@@ -33,6 +47,8 @@ static inline bool path_is_within(const char *path, const char *folder)
 static inline bool is_word_char(char c) { return isalnum((unsigned char)c) || c == '_'; }
 static inline int int_min(int a, int b) { return a < b ? a : b; }
 static inline int int_max(int a, int b) { return a > b ? a : b; }
+static inline int64_t int64_min(int64_t a, int64_t b) { return a < b ? a : b; }
+static inline size_t size_min(size_t a, size_t b) { return a < b ? a : b; }
 
 #define DEFINE_COMPARATOR(name, type) \
 	static inline int name(const void *a, const void *b) \

@@ -17,6 +17,14 @@ bool file_exists(const char *path)
 	return lstat(path, &st) == 0;
 }
 
+bool file_exists_in(const char *folder, const char *name)
+{
+	char *path = xasprintf("%s/%s", folder, name);
+	bool exists = file_exists(path);
+	free(path);
+	return exists;
+}
+
 bool file_is_folder(const char *path)
 {
 	struct stat st;
@@ -53,7 +61,7 @@ int file_read(const char *path, size_t limit, struct buf *to, struct err *e)
 	return rc;
 }
 
-static int write_all(int fd, struct slice text)
+int file_write_all(int fd, struct slice text)
 {
 	while (text.n > 0) {
 		ssize_t n = write(fd, text.s, text.n);
@@ -87,7 +95,7 @@ static int write_mode(const char *path, struct slice text, mode_t mode, struct e
 	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
 	if (fd < 0)
 		return err_errno(e, "cannot create %s", path);
-	int rc = write_all(fd, text);
+	int rc = file_write_all(fd, text);
 	if (rc != 0)
 		err_errno(e, "cannot write %s", path);
 	if (close(fd) != 0 && rc == 0)

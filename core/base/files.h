@@ -6,11 +6,14 @@
 #include "base.h"
 
 bool file_exists(const char *path);
+bool file_exists_in(const char *folder, const char *name);
 bool file_is_folder(const char *path);
 /* The first free name of PATH.old, PATH.old2 and so on, if the suffix is ".old". Owned by the caller. */
 char *file_free_name(const char *path, const char *suffix);
 /* Appends all of a file of at most limit bytes. */
 int file_read(const char *path, size_t limit, struct buf *, struct err *);
+/* Continues after a short write or a signal. Returns 0, or -1 with errno set. */
+int file_write_all(int fd, struct slice text);
 /* Makes a new file; the folders above it are made as well. An error when the path is taken. */
 int file_write_new(const char *path, struct slice text, struct err *);
 /* Puts the text in the place of what is there, if anything: whole or not at all. */

@@ -1,12 +1,12 @@
 #include "pager.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "files.h"
 #include "subprocess.h"
 
 static bool is_long(struct slice text)
@@ -16,19 +16,6 @@ static bool is_long(struct slice text)
 	for (size_t i = 0; i < text.n; i++)
 		lines += text.s[i] == '\n';
 	return ioctl(STDOUT_FILENO, TIOCGWINSZ, &w) == 0 && w.ws_row > 0 && lines >= w.ws_row;
-}
-
-static void feed(int fd, struct slice text)
-{
-	while (text.n > 0) {
-		ssize_t n = write(fd, text.s, text.n);
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			return; /* the reader has seen enough */
-		text.s += n;
-		text.n -= (size_t)n;
-	}
 }
 
 /* False when it did not show the text: 127 is the shell's "no such command". */
@@ -43,7 +30,7 @@ static bool page(const char *command, struct slice text)
 		.default_signals = SIGNAL_BIT(SIGPIPE), .keeps_signal_mask = true });
 	close(fds[0]);
 	if (pid > 0)
-		feed(fds[1], text);
+		file_write_all(fds[1], text); /* it fails when the reader has seen enough */
 	close(fds[1]);
 	if (pid < 0)
 		return false;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "exit_status.h"
@@ -111,6 +112,15 @@ int subprocess_run(const struct subprocess *s)
 {
 	pid_t pid = subprocess_start(s);
 	return pid < 0 ? pid : subprocess_wait(pid);
+}
+
+int64_t subprocess_cpu_ns(pid_t pid)
+{
+	clockid_t clock;
+	struct timespec t;
+	if (clock_getcpuclockid(pid, &clock) != 0 || clock_gettime(clock, &t) != 0)
+		return 0;
+	return t.tv_sec * NS_PER_S + t.tv_nsec;
 }
 
 int dlab_run_quietly(const char *const *argv, const char *folder, struct err *e)

@@ -43,6 +43,8 @@ int subprocess_run(const struct subprocess *);
 pid_t subprocess_fork(const struct subprocess *);
 /* Like fork, and the child inherits everything. It gets the signal when the calling thread ends. */
 pid_t subprocess_fork_worker(int death_signal);
+/* The CPU time that a live process has used; 0 if it is unknown. */
+int64_t subprocess_cpu_ns(pid_t);
 
 /* Runs this dlab in a folder (NULL: the current one), and shows only its errors. Returns its exit status; -1 and an
  * error. */

@@ -2,16 +2,12 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
 #include "encoding.h"
 #include "files.h"
 #include "pages.h"
 
 enum { INPUT_MAX_BYTES = INPUT_MAX_MB * 1000000 };
-
-static bool begins_with(struct slice text, const char *prefix)
-{
-	return text.n >= strlen(prefix) && memcmp(text.s, prefix, strlen(prefix)) == 0;
-}
 
 /* The length of the control character, Unicode space or byte order mark at that offset; 0 for anything else. */
 static size_t separator_length(struct slice text, size_t at)
@@ -24,7 +20,7 @@ static size_t separator_length(struct slice text, size_t at)
 	if (first < 0xc2)
 		return first <= ' ';
 	for (size_t i = 0; i < ARRAY_LEN(spaces); i++)
-		if (spaces[i][0] == text.s[at] && begins_with((struct slice){ text.s + at, text.n - at }, spaces[i]))
+		if (spaces[i][0] == text.s[at] && slice_starts_with((struct slice){ text.s + at, text.n - at }, spaces[i]))
 			return strlen(spaces[i]);
 	return 0;
 }
@@ -68,7 +64,7 @@ static int decode_text(struct buf *content, struct err *e)
 		{ "\x1f\x8b", "compressed with gzip" }, { "{\\rtf", "an RTF file" },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(formats); i++)
-		if (begins_with(buf_as_slice(content), formats[i].magic))
+		if (slice_starts_with(buf_as_slice(content), formats[i].magic))
 			return err_set(e, "it is %s; convert it to plain text", formats[i].name);
 	encoding_to_utf8(content);
 	encoding_to_lf(content);

@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "compare.h"
 #include "files.h"
 #include "libc_compat.h"
 
@@ -97,11 +98,6 @@ static _Noreturn void finish(struct driver *d)
 	_exit(EXIT_SUCCESS);
 }
 
-static bool ends_with(const struct buf *b, const char *end)
-{
-	return b->n >= strlen(end) && memcmp(b->s + b->n - strlen(end), end, strlen(end)) == 0;
-}
-
 /* Waits briefly for jdb, and for the terminal if a command is expected. True if a key was pressed. */
 static bool wait_for_input(struct driver *d)
 {
@@ -128,7 +124,7 @@ static void send_line(struct driver *d, const char *line)
 /* jdb's prompt is "> " while the node runs, and like "main[1] " while a thread is selected. */
 static void await_prompt(struct driver *d, const char *prompt)
 {
-	while (!ends_with(&d->answer, prompt))
+	while (!slice_ends_with(buf_as_slice(&d->answer), prompt))
 		wait_for_input(d);
 }
 
@@ -255,8 +251,8 @@ static bool stepped_into_conversion(struct driver *d)
 
 static void show_answer(struct driver *d)
 {
-	bool is_stopped = ends_with(&d->answer, "] ");
-	if (!is_stopped && !(d->has_stopped && ends_with(&d->answer, "> ")))
+	bool is_stopped = slice_ends_with(buf_as_slice(&d->answer), "] ");
+	if (!is_stopped && !(d->has_stopped && slice_ends_with(buf_as_slice(&d->answer), "> ")))
 		return;
 	if (!d->has_stopped && stepped_into_conversion(d)) {
 		d->answer.n = 0;

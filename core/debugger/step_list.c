@@ -6,6 +6,7 @@
 #include "body_text.h"
 #include "call_stacks.h"
 #include "cited_steps.h"
+#include "compare.h"
 #include "node_steps.h"
 #include "rows.h"
 #include "text.h"
@@ -288,12 +289,6 @@ int step_list_print(struct buf *b, const struct step_list *l, uint64_t seq, bool
 
 /* --- one screen --- */
 
-static int by_chosen_seq(const void *a, const void *b)
-{
-	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-	return (x > y) - (x < y);
-}
-
 /* `shown` is sorted. */
 static void print_arrivals(struct buf *b, const struct step_list *l, const uint64_t *shown, size_t shown_n)
 {
@@ -303,7 +298,7 @@ static void print_arrivals(struct buf *b, const struct step_list *l, const uint6
 	for (size_t i = 0; i < json_array_size(events) && i < SUBJECT_ARRIVALS_MAX; i++) {
 		uint64_t seq = (uint64_t)json_integer_value(json_array_get(events, i));
 		if (seq <= trace_count(l->trace) && is_step(l, seq) &&
-			!bsearch(&seq, shown, shown_n, sizeof seq, by_chosen_seq))
+			!bsearch(&seq, shown, shown_n, sizeof seq, compare_uint64))
 			chosen[n++] = seq;
 	}
 	struct finding_subject subject = finding_data_of(l->explanation, l->trace).subject;
@@ -316,7 +311,7 @@ static void print_arrivals(struct buf *b, const struct step_list *l, const uint6
 	} else if (n) {
 		buf_str(b, "Late and duplicate messages, which may be harmless, include:\n");
 	}
-	qsort(chosen, n, sizeof *chosen, by_chosen_seq);
+	qsort(chosen, n, sizeof *chosen, compare_uint64);
 	for (size_t i = 0; i < n; i++)
 		step_list_print(b, l, chosen[i], true);
 }
@@ -334,7 +329,7 @@ void step_list_print_summary(struct buf *b, struct buf *arrivals, const struct s
 			chosen[n++] = seq;
 		}
 	}
-	qsort(chosen, n, sizeof *chosen, by_chosen_seq);
+	qsort(chosen, n, sizeof *chosen, compare_uint64);
 	for (size_t i = 0; i < n; i++)
 		step_list_print(b, l, chosen[i], true);
 	print_arrivals(arrivals, l, chosen, n);

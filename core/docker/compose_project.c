@@ -31,14 +31,6 @@ static json_t *project_command(const struct compose_project *p, json_t *words)
 	return all;
 }
 
-static bool has_file(const char *folder, const char *name)
-{
-	char *path = xasprintf("%s/%s", folder, name);
-	bool exists = file_exists(path);
-	free(path);
-	return exists;
-}
-
 /* Compose takes the first file of $COMPOSE_FILE, or else searches this folder and those above it. */
 static char *default_folder(void)
 {
@@ -53,7 +45,7 @@ static char *default_folder(void)
 	char *folder = realpath(".", NULL);
 	for (char *slash; folder && (slash = strrchr(folder, '/')); *slash = '\0')
 		for (size_t i = 0; i < ARRAY_LEN(names); i++)
-			if (has_file(folder, names[i]))
+			if (file_exists_in(folder, names[i]))
 				return folder;
 	free(folder);
 	return xstrdup(".");

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
+
 static bool kernel_is_at_least(const char *version, long major, long minor)
 {
 	char *rest;
@@ -28,14 +30,6 @@ int docker_features(struct docker *d, struct engine_features *features, struct e
 	return 0;
 }
 
-static bool mentions_any(const struct err *e, const char *const *phrases, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (strstr(e->text, phrases[i]))
-			return true;
-	return false;
-}
-
 /* Podman reports a conflict with the generic status 500, so only the text identifies it. */
 bool docker_error_is_subnet_conflict(const struct err *e)
 {
@@ -44,12 +38,12 @@ bool docker_error_is_subnet_conflict(const struct err *e)
 		"already used on the host", /* Podman */
 		"being used by a",          /* older Podman: "... network interface", "... cni configuration" */
 	};
-	return mentions_any(e, phrases, ARRAY_LEN(phrases));
+	return contains_any(e->text, phrases, ARRAY_LEN(phrases));
 }
 
 bool docker_error_is_not_running(const struct err *e)
 {
 	static const char *const phrases[] = { "not running", "not paused", "stopped container" /* runc */,
 		"already paused", "can only kill running" /* Podman */ };
-	return mentions_any(e, phrases, ARRAY_LEN(phrases));
+	return contains_any(e->text, phrases, ARRAY_LEN(phrases));
 }

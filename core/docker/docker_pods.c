@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "compare.h"
 #include "docker_image.h"
 #include "docker_sweep.h"
 #include "files.h"
@@ -217,12 +218,6 @@ static json_t *agent_body(const struct pods *p, int node)
 
 /* --- the learner's container --- */
 
-static bool is_below(const char *path, const char *folder)
-{
-	size_t n = strlen(folder);
-	return strncmp(path, folder, n) == 0 && (path[n] == '\0' || path[n] == '/');
-}
-
 /* Folders that an image has itself. */
 static bool is_system(const char *path)
 {
@@ -235,10 +230,10 @@ static bool is_system(const char *path)
 		"/run/media", "/usr/local/share/dlab", "/usr/local/src", "/usr/share/dlab", "/usr/src",
 	};
 	for (size_t i = 0; i < ARRAY_LEN(exceptions); i++)
-		if (is_below(path, exceptions[i]))
+		if (path_is_within(path, exceptions[i]))
 			return false;
 	for (size_t i = 0; i < ARRAY_LEN(folders); i++)
-		if (is_below(path, folders[i]) || is_below(folders[i], path))
+		if (path_is_within(path, folders[i]) || path_is_within(folders[i], path))
 			return true;
 	return strcmp(path, "/") == 0;
 }
@@ -294,7 +289,7 @@ static void folders_add(struct folders *f, const char *path)
 	char *real = realpath(path, NULL);
 	bool wanted = real && !is_system(real) && f->n < MOUNTS_MAX;
 	for (int i = 0; i < f->n && wanted; i++)
-		wanted = !is_below(real, f->path[i]);
+		wanted = !path_is_within(real, f->path[i]);
 	if (wanted)
 		f->path[f->n++] = real;
 	else

@@ -41,6 +41,7 @@
 #include "packet_capture.h"
 #include "route.h"
 #include "shaping.h"
+#include "slice_split.h"
 
 enum {
 	LAG_MS = 3,
@@ -140,11 +141,7 @@ static int64_t lag_ns(const struct fabric *f)
 
 static bool take_word(struct slice *s, struct slice *word)
 {
-	const char *end = s->n ? memchr(s->s, ' ', s->n) : NULL;
-	size_t n = end ? (size_t)(end - s->s) : s->n;
-	*word = (struct slice){ s->s, n };
-	n += end != NULL;
-	*s = (struct slice){ s->s + n, s->n - n };
+	*word = slice_take_until(s, ' ');
 	return word->n > 0;
 }
 

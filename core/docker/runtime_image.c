@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "file_list.h"
 #include "server_node.h"
 
 /* A class file starts with a magic number, a minor and a major version (JVM Specification, section 4.1). */
@@ -34,15 +35,9 @@ const struct runtime_image *runtime_image_with(const char *word)
 	return NULL;
 }
 
-static const char *file_name(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-	return slash ? slash + 1 : path;
-}
-
 static const struct runtime_image *image_of_interpreter(const char *path)
 {
-	const char *name = file_name(path);
+	const char *name = path_name(path);
 	if (strcmp(name, "java") == 0)
 		return &java;
 	return strcmp(name, "node") == 0 || strcmp(name, "nodejs") == 0 ? &node : NULL;
@@ -64,7 +59,7 @@ static const struct runtime_image *image_of_shebang(char *line)
 {
 	line[strcspn(line, "\n")] = '\0';
 	for (char *word; (word = strsep(&line, " \t"));)
-		if (*word && *word != '-' && strcmp(file_name(word), "env") != 0)
+		if (*word && *word != '-' && strcmp(path_name(word), "env") != 0)
 			return image_of_interpreter(word);
 	return NULL;
 }

@@ -117,7 +117,7 @@ void export_print_body(struct export *x, struct buf *b, const struct event *e)
 
 /* --- choosing --- */
 
-static bool in_words(const struct export_words *w, struct slice s)
+bool export_words_have(const struct export_words *w, struct slice s)
 {
 	for (int i = 0; i < w->n; i++)
 		if (slice_is(s, w->word[i]))
@@ -142,7 +142,7 @@ static bool type_wanted(struct export *x, const struct event *e)
 	if (x->ask->types.n == 0 || frame[e->kind])
 		return true;
 	struct slice type = slice_of(event_kind_name(e->kind));
-	return in_words(&x->ask->types, e->msg ? export_type(x, e) : type);
+	return export_words_have(&x->ask->types, e->msg ? export_type(x, e) : type);
 }
 
 bool export_selects(struct export *x, const struct event *e)

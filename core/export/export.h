@@ -21,6 +21,8 @@ struct export_words {
 	int n;
 };
 
+bool export_words_have(const struct export_words *, struct slice);
+
 struct export_ask {
 	int64_t from_ns, to_ns; /* a window of the run's clock, both ends in it */
 	bool windowed;          /* a person chose the window */

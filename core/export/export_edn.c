@@ -5,6 +5,7 @@
 
 #include "canon.h"
 #include "export.h"
+#include "op_facts.h"
 #include "proto.h"
 
 extern const struct export_format export_edn;
@@ -40,16 +41,10 @@ struct writer {
 
 /* --- operations --- */
 
-static bool is_result(const struct op *op)
-{
-	return op->status == OP_OK ||
-		(op->status == OP_FAILED && (op->code == ERROR_NO_KEY || op->code == ERROR_PRECONDITION));
-}
-
 /* The first result completes an operation. Without one, it has failed only if every attempt has. */
 static void add_attempt(struct operation *o, const struct op *attempt)
 {
-	if (!is_result(o->decisive) && (is_result(attempt) || o->decisive->status == OP_FAILED))
+	if (!op_has_kv_result(o->decisive) && (op_has_kv_result(attempt) || o->decisive->status == OP_FAILED))
 		o->decisive = attempt;
 }
 
@@ -190,7 +185,8 @@ static bool found_nothing(const struct writer *w, const struct operation *o)
 static void add_refusal(struct writer *w, const struct operation *o)
 {
 	const struct op *op = o->decisive;
-	if (w->is_maelstrom || w->as_table || !w->workload->has_sessions || !is_result(op) || strcmp(op->f, "cas") != 0)
+	if (w->is_maelstrom || w->as_table || !w->workload->has_sessions || !op_has_kv_result(op) ||
+			strcmp(op->f, "cas") != 0)
 		return;
 	bool found_no_key = op->code == ERROR_NO_KEY && attempt_key(o->form, op->request);
 	buf_printf(&w->line, ", :dlab-refused :%s", found_no_key ? "no-key" : "mismatch");

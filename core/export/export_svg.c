@@ -24,7 +24,6 @@ enum {
 };
 
 struct drawing {
-	struct export *x;      /* borrowed */
 	struct buf *b;         /* borrowed: the export's */
 	const struct scene *s; /* borrowed */
 	int *y;                /* owned; of each moment */
@@ -365,7 +364,7 @@ static void draw_head(const struct drawing *d, struct slice title, bool standalo
 
 void scene_draw_svg(struct export *x, const struct scene *s, struct slice title, bool standalone)
 {
-	struct drawing d = { .x = x, .b = &x->out, .s = s };
+	struct drawing d = { .b = &x->out, .s = s };
 	measure(&d);
 	draw_head(&d, title, standalone);
 	draw_bands(&d, "band");

@@ -3,14 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "plot.h"
+#include "time_units.h"
 
 enum { DECADES_LEAST = 3, MS_DECADES = 3, IDLE_PARTS = 7, STEADY_LEAST = 2 };
-
-static double to_seconds(int64_t ns)
-{
-	return (double)ns / (double)NS_PER_S;
-}
 
 double plot_x(const struct plot_window *w, int64_t t_ns)
 {
@@ -32,12 +29,12 @@ int plot_column(const struct plot_window *w, int64_t t_ns)
 
 double plot_rate(const struct plot_window *w, double count)
 {
-	return count * w->columns / to_seconds(w->to_ns - w->from_ns);
+	return count * w->columns / ns_to_seconds(w->to_ns - w->from_ns);
 }
 
 int64_t plot_tick(const struct plot_window *w, int characters, int n, char label[AXIS_TICK_TEXT])
 {
-	struct axis_scale scale = axis_scale_of(to_seconds(w->from_ns), to_seconds(w->to_ns), 0, characters);
+	struct axis_scale scale = axis_scale_of(ns_to_seconds(w->from_ns), ns_to_seconds(w->to_ns), 0, characters);
 	return axis_tick(&scale, n, label) < 0 ? -1 : llround(strtod(label, NULL) * (double)NS_PER_S);
 }
 
@@ -104,15 +101,10 @@ static void count_request(struct plot_window *w, size_t i)
 	}
 }
 
-static int compare_ints(const void *a, const void *b)
-{
-	return *(const int *)a - *(const int *)b;
-}
-
 /* Sorts the values. 0 if there are none. */
 static int quantile(int *values, int n, double q)
 {
-	qsort(values, (size_t)n, sizeof *values, compare_ints);
+	qsort(values, (size_t)n, sizeof *values, compare_int);
 	return n ? values[(int)(q * (n - 1))] : 0;
 }
 
@@ -247,9 +239,9 @@ static void label_gap(const struct plot_window *w, const struct plot_cell *row, 
 	struct buf b = BUF_EMPTY;
 	buf_str(&b, is_idle ? "no requests" : prefix);
 	if (began)
-		buf_printf(&b, ends ? " %.*f" : " since %.*f s", decimals, to_seconds(row[gap->first - 1].last_ok_ns));
+		buf_printf(&b, ends ? " %.*f" : " since %.*f s", decimals, ns_to_seconds(row[gap->first - 1].last_ok_ns));
 	if (ends)
-		buf_printf(&b, began ? "-%.*f s" : " until %.*f s", decimals, to_seconds(row[gap->end].first_ok_ns));
+		buf_printf(&b, began ? "-%.*f s" : " until %.*f s", decimals, ns_to_seconds(row[gap->end].first_ok_ns));
 	size_t cut = (double)b.n > room && began && ends ? sizeof prefix : 0;
 	snprintf(gap->label, sizeof gap->label, "%s", (double)(b.n - cut) <= room ? buf_cstr(&b) + cut : "");
 	buf_done(&b);

@@ -217,13 +217,6 @@ char **node_environment(const struct router *r, int64_t now, int node)
 	return node_env(r, now, node, NULL, r->node[node].keeps_time);
 }
 
-static void env_free(char **env)
-{
-	for (char **at = env; *at; at++)
-		free(*at);
-	free(env);
-}
-
 /* For child_spec.start: a node that has a clock of its own. */
 struct vtime_place {
 	struct vtime **vtime;
@@ -302,7 +295,7 @@ static int start(const struct router *r, int node, char **env, struct vtime_plac
 	if (c->strangers && chown(data, user, user) != 0) {
 		int rc = err_errno(e, "cannot give %s to the node's user", data);
 		free(data);
-		env_free(env);
+		command_free(env);
 		return rc;
 	}
 	char **argv = c->strangers && !vtime ? stranger_command(user, c->cwd, c->argv) : NULL;
@@ -322,7 +315,7 @@ static int start(const struct router *r, int node, char **env, struct vtime_plac
 	if (argv)
 		command_free(argv);
 	free(data);
-	env_free(env);
+	command_free(env);
 	if (rc == 0 && c->guard)
 		guard_announce(c->guard, child->pid);
 	return rc;

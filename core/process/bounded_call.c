@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "subprocess.h"
@@ -53,16 +52,6 @@ static _Noreturn void answer_and_exit(const struct bounded_call *call, int fd)
 	_exit(is_sent ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 
-/* 0 if it is unknown. */
-static int64_t cpu_ns_of(pid_t pid)
-{
-	clockid_t clock;
-	struct timespec t;
-	if (clock_getcpuclockid(pid, &clock) != 0 || clock_gettime(clock, &t) != 0)
-		return 0;
-	return t.tv_sec * NS_PER_S + t.tv_nsec;
-}
-
 /* A process that it forked may hold the pipe open for longer. */
 static bool has_exited(pid_t pid)
 {
@@ -98,7 +87,7 @@ bool bounded_call_wait(struct running_call *r, int ms, struct buf *answer)
 		ready = poll(&(struct pollfd){ .fd = r->fd, .events = POLLIN }, 1, is_over ? 0 : ms);
 		r->has_answered = ready > 0 ? !read_some(r->fd, answer) : is_over;
 	}
-	r->cpu_ns = cpu_ns_of(r->pid);
+	r->cpu_ns = subprocess_cpu_ns(r->pid);
 	return r->has_answered || is_stalled(r, ms);
 }
 

@@ -10,14 +10,10 @@
 #include <unistd.h>
 
 #include "base.h"
+#include "compare.h"
 
 #define UNLIMITED INT64_MAX
 enum { LINE_BYTES = 512, KB_PER_MB = 1024, BYTES_PER_MB = 1 << 20 };
-
-static int64_t least(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
 
 /* The number after the first `label` in a file, or `otherwise`. */
 static int64_t read_number(const char *path, const char *label, int64_t otherwise)
@@ -44,7 +40,7 @@ static int64_t left_in_hierarchy(const char *mount, char *group, const char *lim
 		snprintf(path, sizeof path, "/sys/fs/cgroup/%s%s/%s", mount, group, limit);
 		int64_t most = read_number(path, "", UNLIMITED);
 		snprintf(path, sizeof path, "/sys/fs/cgroup/%s%s/%s", mount, group, used ? used : limit);
-		left = least(left, used && most != UNLIMITED ? most - read_number(path, "", 0) : most);
+		left = int64_min(left, used && most != UNLIMITED ? most - read_number(path, "", 0) : most);
 	}
 	return left;
 }
@@ -61,7 +57,7 @@ static int64_t left_in_cgroups(const char *controller, const char *limit_v1, con
 		const char *name = strsep(&rest, ":");
 		char *group = strsep(&rest, "\n");
 		if (group && (!*name || strcmp(name, controller) == 0))
-			left = least(left, left_in_hierarchy(name, group, *name ? limit_v1 : limit_v2, used));
+			left = int64_min(left, left_in_hierarchy(name, group, *name ? limit_v1 : limit_v2, used));
 	}
 	if (f)
 		fclose(f);
@@ -88,11 +84,11 @@ static int64_t threads_of_user(uid_t user)
 int64_t machine_process_ids_left(void)
 {
 	struct rlimit own;
-	int64_t left = least(read_number("/proc/sys/kernel/pid_max", "", UNLIMITED),
+	int64_t left = int64_min(read_number("/proc/sys/kernel/pid_max", "", UNLIMITED),
 		read_number("/proc/sys/kernel/threads-max", "", UNLIMITED)) - read_number("/proc/loadavg", "/", 0);
-	left = least(left, left_in_cgroups("pids", "pids.max", "pids.max", "pids.current"));
+	left = int64_min(left, left_in_cgroups("pids", "pids.max", "pids.max", "pids.current"));
 	if (getuid() != 0 && getrlimit(RLIMIT_NPROC, &own) == 0 && own.rlim_cur < INT_MAX)
-		left = least(left, (int64_t)own.rlim_cur - threads_of_user(getuid()));
+		left = int64_min(left, (int64_t)own.rlim_cur - threads_of_user(getuid()));
 	return left > 0 ? left : 0;
 }
 
@@ -100,7 +96,7 @@ int64_t machine_process_ids_left(void)
 
 int64_t machine_memory_left_mb(void)
 {
-	return least(read_number("/proc/meminfo", "MemAvailable:", UNLIMITED) / KB_PER_MB,
+	return int64_min(read_number("/proc/meminfo", "MemAvailable:", UNLIMITED) / KB_PER_MB,
 		left_in_cgroups("memory", "memory.limit_in_bytes", "memory.max", NULL) / BYTES_PER_MB);
 }
 

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "compare.h"
+#include "file_list.h"
 #include "files.h"
 #include "fork_server.h"
 #include "node_steps.h"
@@ -13,22 +15,12 @@
 
 enum { PROGRAM_BYTES_MAX = 512 << 20 };
 
-static bool contains(struct slice bytes, const char *text)
-{
-	return bytes.n && memmem(bytes.s, bytes.n, text, strlen(text));
-}
-
-static const char *base_name(const char *path)
-{
-	return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
-}
-
 /* A learner's own program may be called "node" too, but is not installed and given a script. */
 const char *interpreter_of(char *const *argv)
 {
 	static const char *const interpreters[] = { "node", "nodejs", "java", "ruby", "perl" };
 	for (size_t i = 0; i < ARRAY_LEN(interpreters) && argv[1] && strstr(argv[0], "/bin/"); i++)
-		if (strcmp(base_name(argv[0]), interpreters[i]) == 0)
+		if (strcmp(path_name(argv[0]), interpreters[i]) == 0)
 			return interpreters[i];
 	return "";
 }
@@ -51,7 +43,7 @@ size_t launched_word(char *const *argv, const char *cwd)
 /* These may have debug information of their own. */
 static bool is_launcher(char *const *argv, const char *cwd)
 {
-	return fnmatch("@(python*|go|cargo)", base_name(argv[0]), FNM_EXTMATCH) == 0 || launched_word(argv, cwd);
+	return fnmatch("@(python*|go|cargo)", path_name(argv[0]), FNM_EXTMATCH) == 0 || launched_word(argv, cwd);
 }
 
 /* The string table with an ELF file's section names; empty if there is none. */
@@ -79,10 +71,10 @@ enum debugger debugger_for_executable(char *const *argv, const char *cwd, bool *
 	enum debugger debugger = DEBUGGER_NONE;
 	if (!is_launcher(argv, cwd) && file_read(argv[0], PROGRAM_BYTES_MAX, &file, &(struct err){ "" }) == 0) {
 		struct slice sections = section_names(buf_as_slice(&file));
-		if (contains(sections, "debug_info"))
-			debugger = contains(sections, ".gopclntab") ? DEBUGGER_DELVE : DEBUGGER_GDB;
+		if (slice_find(sections, "debug_info"))
+			debugger = slice_find(sections, ".gopclntab") ? DEBUGGER_DELVE : DEBUGGER_GDB;
 	}
-	*is_rust = debugger == DEBUGGER_GDB && contains(buf_as_slice(&file), "gdb_load_rust_pretty_printers");
+	*is_rust = debugger == DEBUGGER_GDB && slice_find(buf_as_slice(&file), "gdb_load_rust_pretty_printers");
 	buf_done(&file);
 	return debugger;
 }

@@ -14,6 +14,7 @@
 #include "node_start.h"
 #include "out_of_memory.h"
 #include "text.h"
+#include "time_units.h"
 
 enum {
 	BLOCK_INDENT = 6, BAR_WIDTH = 20, TITLE_WIDTH = 44, TITLE_LEAST = 20,
@@ -116,11 +117,6 @@ void test_report_done(struct test_report *t)
 	json_decref(t->skipped);
 	json_decref(t->faults);
 	free(t->difference);
-}
-
-static double seconds(int64_t ns)
-{
-	return (double)ns / (double)NS_PER_S;
 }
 
 void report_lab_head(FILE *f, const struct style *s, const struct lab_report *l)
@@ -259,7 +255,7 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	else if (!l->own_command)
 		print_points(f, test_report_passed(t) ? course_test_points(l->lab, t->test) : 0);
 	if (t->done)
-		fprintf(f, "  %s%.2f s%s", s->dim, seconds(t->real_ns), s->off);
+		fprintf(f, "  %s%.2f s%s", s->dim, ns_to_seconds(t->real_ns), s->off);
 	fputc('\n', f);
 	print_situations(f, s, t);
 	char *lesson = l->verbose || l->own_command ? NULL : lesson_on_one_line(l->lab);
@@ -357,7 +353,7 @@ void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 	const struct assignment *a = course_next_assignment(l->lab, NULL);
 	bool may_be_capped = a && a->safety_cap < NO_SAFETY_CAP && points > 0 && report_violation(l);
 	fprintf(f, "%s of %s points%s%s  %s%.2f s%s%s\n", points_text(points).s, points_text(all).s,
-		may_be_capped ? " before the cap" : "", s->off, s->dim, seconds(l->real_ns),
+		may_be_capped ? " before the cap" : "", s->off, s->dim, ns_to_seconds(l->real_ns),
 		none_failed || l->verbose ? "" : "  (-v prints every detail)", s->off);
 	report_skips(f, s, l);
 	const struct test_report *t = report_violation(l);
@@ -447,10 +443,11 @@ static void junit_lab(FILE *f, const struct lab_report *l)
 			*(t->worst->result.verdict == VERDICT_WORLD ? &errors : &failures) += 1;
 	}
 	fprintf(f, " <testsuite name=\"%s\" tests=\"%zu\" failures=\"%zu\" errors=\"%zu\" skipped=\"%zu\" time=\"%.3f\">\n",
-		l->lab->id, l->n, failures, errors, skipped, seconds(l->real_ns));
+		l->lab->id, l->n, failures, errors, skipped, ns_to_seconds(l->real_ns));
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
-		fprintf(f, "  <testcase classname=\"%s\" name=\"%s\" time=\"%.3f\">", l->lab->id, t->test->id, seconds(t->real_ns));
+		fprintf(f, "  <testcase classname=\"%s\" name=\"%s\" time=\"%.3f\">", l->lab->id, t->test->id,
+			ns_to_seconds(t->real_ns));
 		if (t->done == 0)
 			fputs("<skipped/>", f);
 		else if (test_report_cannot_run(t))

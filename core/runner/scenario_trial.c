@@ -7,20 +7,6 @@
 
 enum { TRIAL_SEEDS = 3 };
 
-/* Owned; NULL if the solution cannot run here. */
-static char **reference_argv(const char *home, const struct lab *lab)
-{
-	struct reference reference;
-	struct err ignored;
-	if (!reference_find(&reference, home, lab, language_find("python")))
-		return NULL;
-	char **words = reference_command(&reference, home, home, &ignored);
-	char **argv = words ? command_resolve(words, home, &ignored) : NULL;
-	command_free(words);
-	reference_done(&reference);
-	return argv;
-}
-
 /* 1 if it passes. 0 if the node does not start, which says nothing about the scenario. */
 static int try_seed(const struct scenario_entry *x, char *const *argv, const char *home, uint64_t seed, struct err *e)
 {
@@ -40,7 +26,7 @@ static int try_seed(const struct scenario_entry *x, char *const *argv, const cha
 int scenario_trial_one(const struct scenario_entry *x, struct err *e)
 {
 	char *home = dlab_home(&(struct err){ "" });
-	char **argv = home ? reference_argv(home, x->lab) : NULL;
+	char **argv = home ? reference_python_command(x->lab, home, &(struct err){ "" }) : NULL;
 	int passed = 0;
 	for (uint64_t seed = 1; argv && seed <= TRIAL_SEEDS && passed >= 0; seed++) {
 		int rc = try_seed(x, argv, home, seed, e);

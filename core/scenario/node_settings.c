@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "body_text.h"
 #include "canon.h"
 #include "proto.h"
 #include "run_command.h"
@@ -40,11 +41,6 @@ int node_settings_parse(json_t *config, struct slice text, struct err *e)
 	return 0;
 }
 
-static bool is_object(struct slice json)
-{
-	return json.n && json.s[0] == '{' && json_valid(json, NULL);
-}
-
 /* A string loses its quotes if it is then read as the same string. */
 static struct slice written_value(struct slice value)
 {
@@ -60,7 +56,7 @@ void node_settings_print(struct buf *b, struct slice config)
 {
 	struct slice key, value;
 	size_t start = b->n;
-	if (!is_object(config))
+	if (!body_is_object(config))
 		return;
 	for (size_t pos = 0; json_member_next(config, &pos, &key, &value);) {
 		value = written_value(value);
@@ -70,6 +66,6 @@ void node_settings_print(struct buf *b, struct slice config)
 
 struct slice node_settings_of_run(struct slice options)
 {
-	struct slice config = is_object(options) ? json_member(options, "config") : SLICE_NONE;
-	return is_object(config) ? config : SLICE_NONE;
+	struct slice config = body_is_object(options) ? json_member(options, "config") : SLICE_NONE;
+	return body_is_object(config) ? config : SLICE_NONE;
 }

@@ -4,6 +4,7 @@
 #include "field.h"
 #include "message_fault.h"
 #include "proto.h"
+#include "slice_split.h"
 
 enum { VALUE_MAX = 40 }; /* bytes of a value that is shown */
 
@@ -212,11 +213,6 @@ void moment_print_clock(struct buf *b, const struct moment *m, int node)
 		buf_printf(b, " drift %+g%%", (double)c->drift_ppm * 100 / PPM);
 }
 
-static struct slice unquoted(struct slice v)
-{
-	return v.n >= 2 && v.s[0] == '"' ? (struct slice){ v.s + 1, v.n - 2 } : v;
-}
-
 bool report_print(struct slice report, struct buf *role, struct buf *rest)
 {
 	struct slice key, value;
@@ -227,13 +223,13 @@ bool report_print(struct slice report, struct buf *role, struct buf *rest)
 		if (slice_is(key, "type") || field_is_message_id(key))
 			continue;
 		if (slice_is(key, "role")) {
-			buf_slice(role, unquoted(value));
+			buf_slice(role, slice_unquoted(value));
 			continue;
 		}
 		buf_str(rest, rest->n ? " " : "");
 		buf_slice(rest, key);
 		buf_char(rest, '=');
-		buf_slice(rest, value.n > VALUE_MAX ? SLICE("...") : unquoted(value));
+		buf_slice(rest, value.n > VALUE_MAX ? SLICE("...") : slice_unquoted(value));
 	}
 	return true;
 }

@@ -287,10 +287,7 @@ static bool shows_fill_pattern(const char *message)
 		"-16843010", "-1431655766", "3200171710", "4278124286", "2863311530", "-4702111234474983746",
 		"-72340172838076674", "-6148914691236517206", "13744632839234567870", "18374403900871474942",
 		"12297829382473034410", "value 190,", "value 254,", "value 170," };
-	for (size_t i = 0; i < ARRAY_LEN(patterns); i++)
-		if (strstr(message, patterns[i]))
-			return true;
-	return false;
+	return contains_any(message, patterns, ARRAY_LEN(patterns));
 }
 
 static const char *read_ubsan(struct report *r, struct sanitizer_finding *f)

@@ -8,6 +8,7 @@
 
 #include "call_stacks.h"
 #include "compare.h"
+#include "file_list.h"
 #include "language_table.h"
 #include "log_text.h"
 #include "text.h"
@@ -107,17 +108,11 @@ void stack_reader_free(struct stack_reader *r)
 
 /* --- whose file it is --- */
 
-static const char *base_name(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-	return slash ? slash + 1 : path;
-}
-
 static bool is_sdk_file(const char *path)
 {
 	for (size_t i = 0; language_at(i); i++)
 		for (const struct sdk_file *file = language_at(i)->sdk; file->from; file++)
-			if (strcmp(base_name(file->to), base_name(path)) == 0)
+			if (strcmp(path_name(file->to), path_name(path)) == 0)
 				return true;
 	return false;
 }
@@ -126,10 +121,7 @@ static bool is_library(const char *path)
 {
 	static const char *const folders[] = { "/.", "/node_modules/", "/site-packages/", "/lib/python", "/share/nodejs/",
 		"/pkg/mod/" };
-	for (size_t i = 0; i < ARRAY_LEN(folders); i++)
-		if (strstr(path, folders[i]))
-			return true;
-	return false;
+	return contains_any(path, folders, ARRAY_LEN(folders));
 }
 
 /* The standard libraries of Go and Rust can be anywhere, so those languages count only in the workspace, except
@@ -160,13 +152,13 @@ static json_t *resolve(const struct stack_reader *r, const char *path, const cha
 /* Java names only the file. Its folder is the class's package. In the flat layout, it ends the class path. */
 static char *java_path(const struct stack_reader *r, const char *file, const char *method)
 {
-	char *package = xstrdup(base_name(method)), *end = package;
+	char *package = xstrdup(path_name(method)), *end = package;
 	for (char *dot; islower((unsigned char)*end) && (dot = strchr(end, '.')); end = dot + 1)
 		*dot = '/';
 	*end = '\0';
 	const char *lab = ".";
 	for (char *const *word = r->argv; word[0] && word[1]; word++)
-		lab = strcmp(word[0], "-cp") == 0 ? base_name(word[1]) : lab;
+		lab = strcmp(word[0], "-cp") == 0 ? path_name(word[1]) : lab;
 	char *path = *package ? xasprintf("src/main/java/%s%s", package, file) : xasprintf("%s/%s", lab, file);
 	free(package);
 	return path;
@@ -350,7 +342,7 @@ void stack_trace_print_place(struct buf *b, const json_t *frames)
 	if (!frame)
 		return;
 	buf_str(b, " at ");
-	text_add(b, slice_of(base_name(json_get_string(frame, "file", ""))), NAME_COLUMNS, false);
+	text_add(b, slice_of(path_name(json_get_string(frame, "file", ""))), NAME_COLUMNS, false);
 	buf_printf(b, ":%d", (int)json_get_int(frame, "line", 0));
 }
 

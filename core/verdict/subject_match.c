@@ -7,17 +7,13 @@
 #include "field.h"
 #include "inquiry.h"
 #include "proto.h"
+#include "slice_split.h"
 
 enum { DISTINCT_BYTES = 3, ID_FIELDS_TRIED = 8 };
 
 static struct slice body_or_none(const struct inquiry *q, const struct event *e)
 {
 	return !e ? SLICE("") : e->msg ? trace_body(q->trace, e) : e->text;
-}
-
-static struct slice unquoted(struct slice json)
-{
-	return json.n > 1 && *json.s == '"' ? (struct slice){ json.s + 1, json.n - 2 } : json;
 }
 
 /* A small number could be any counter, so it must be in a field that is named after the noun, or else nested. */
@@ -31,7 +27,7 @@ static bool body_names(struct slice body, const char *noun, struct slice name)
 		is_nested |= *value.s == '{' && body_has(value, name);
 		if (!memmem(key.s, key.n, noun, strlen(noun)) || strchr("[{", *value.s) || field_is_message_id(key))
 			continue;
-		if (slice_eq(unquoted(value), name) || json_same(value, name))
+		if (slice_eq(slice_unquoted(value), name) || json_same(value, name))
 			return true;
 		has_field = true;
 	}
@@ -143,7 +139,8 @@ static void find_name(struct inquiry *q, const struct finding_subject *subject)
 	if (is_named)
 		return;
 	q->noun = "key";
-	q->name = q->origin && q->origin->kind == EVENT_CALL ? unquoted(field_value(q->origin->text, "key")) : SLICE("");
+	q->name = q->origin && q->origin->kind == EVENT_CALL ?
+		slice_unquoted(field_value(q->origin->text, "key")) : SLICE("");
 }
 
 /* A request that had to wait is passed on in a later step. A key would not tell it from other requests. */

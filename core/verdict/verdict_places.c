@@ -6,6 +6,7 @@
 
 #include "call_stacks.h"
 #include "explanation.h"
+#include "file_list.h"
 #include "verdict_text.h"
 
 enum { PLACES_MAX = 20, FOLDERS_MAX = 20, UNWRAPPED_COLUMNS = 1000 };
@@ -16,16 +17,11 @@ struct place_search {
 	json_t *places;
 };
 
-static const char *file_name(const char *path)
-{
-	return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
-}
-
 static void add_folders_of(struct place_search *s, const json_t *frames)
 {
 	for (size_t i = 0; i < json_array_size(frames) && json_object_size(s->folders) < FOLDERS_MAX; i++) {
 		const char *file = json_get_string(json_array_get(frames, i), "file", "");
-		char *folder = xasprintf("%.*s", (int)(file_name(file) - file), file);
+		char *folder = xasprintf("%.*s", (int)(path_name(file) - file), file);
 		if (*file)
 			json_object_set_new_nocheck(s->folders, folder, json_true());
 		free(folder);

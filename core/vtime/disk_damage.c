@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "compare.h"
+
 enum { SECTOR = 512, LOSSES_NAMED = 3 };
 
 enum outcome {
@@ -28,11 +30,6 @@ static void note_loss(struct losses *l, struct buf *what)
 	if (what->n && l->n++ < LOSSES_NAMED)
 		buf_printf(l->report, "%s%s", l->n > 1 ? ", " : "", buf_cstr(what));
 	buf_done(what);
-}
-
-static size_t smaller(size_t a, size_t b)
-{
-	return a < b ? a : b;
 }
 
 static enum outcome choose_outcome(enum disk_loss loss, struct rng *rng)
@@ -71,7 +68,7 @@ static void keep_sectors(const struct disk_file *f, struct buf *data, struct rng
 {
 	for (size_t at = 0; at < data->n; at += SECTOR)
 		if (rng_below(rng, 2))
-			revert(f, data, at, smaller(at + SECTOR, data->n));
+			revert(f, data, at, size_min(at + SECTOR, data->n));
 }
 
 static bool overwrite(const char *path, struct slice data)
@@ -114,7 +111,7 @@ static void damage_file(struct disk *d, const struct disk_item *item, enum disk_
 	if (f && f->is_modelled && disk_read(item->path, &cached)) {
 		rng_seed(&rng, hash_bytes(seed, name, strlen(name)));
 		enum outcome outcome = choose_outcome(loss, &rng);
-		f->shortest = smaller(f->shortest, cached.n);
+		f->shortest = size_min(f->shortest, cached.n);
 		f->is_modelled = false; /* once, even if it has several names */
 		buf_add(&data, cached.s, cached.n);
 		damage_contents(f, &data, outcome, &rng);

@@ -17,4 +17,6 @@ extern const struct unit time_units[];
 /* 0 if the table has no such unit. */
 int64_t unit_scale(const struct unit *table, struct slice name);
 
+static inline double ns_to_seconds(int64_t ns) { return (double)ns / (double)NS_PER_S; }
+
 #endif

@@ -9,19 +9,16 @@
 #include <time.h>
 
 #include "early_warning.h"
+#include "subprocess.h"
 
 enum { LOOK_EVERY_MS = 1000, SLOWER_THAN_REAL = 4 };
 
 static int64_t processor_ns(const struct vtime *v)
 {
 	int64_t ns = 0;
-	for (size_t i = 0; i < v->processes; i++) {
-		clockid_t clock;
-		struct timespec t;
-		if (v->process[i]->threads > 0 && clock_getcpuclockid(v->process[i]->pid, &clock) == 0 &&
-			clock_gettime(clock, &t) == 0)
-			ns += t.tv_sec * NS_PER_S + t.tv_nsec;
-	}
+	for (size_t i = 0; i < v->processes; i++)
+		if (v->process[i]->threads > 0)
+			ns += subprocess_cpu_ns(v->process[i]->pid);
 	return ns;
 }
 

@@ -8,6 +8,7 @@
 #include "live_check.h"
 #include "moment.h"
 #include "op_claims.h"
+#include "op_facts.h"
 #include "query.h"
 #include "scene.h"
 #include "suspects.h"
@@ -59,11 +60,6 @@ static struct accesses collect(struct play *p, enum cap_register r)
 	return all;
 }
 
-static bool precedes(const struct op *a, const struct op *b)
-{
-	return a->status == OP_OK && a->return_seq < b->call_seq;
-}
-
 static bool may_explain(const struct access *write, const struct access *read)
 {
 	return write->value == read->value && write->op->call_seq < read->op->return_seq;
@@ -83,7 +79,8 @@ static const struct access *missed_write(const struct accesses *all, const struc
 		if (!may_explain(w, read))
 			continue;
 		while (newer < end &&
-			!(precedes(w->op, newer->op) && precedes(newer->op, read->op) && hides(all, w->op, newer->op, read->op)))
+			!(op_succeeded_before(w->op, newer->op) && op_succeeded_before(newer->op, read->op) &&
+			hides(all, w->op, newer->op, read->op)))
 			newer++;
 		if (newer == end)
 			return NULL;
@@ -331,7 +328,7 @@ static const struct access *between(const struct access *list, size_t n, const s
 	const struct access *last)
 {
 	for (const struct access *a = list; a < list + n; a++)
-		if (a->value != last->value && precedes(first->op, a->op) && precedes(a->op, last->op))
+		if (a->value != last->value && op_succeeded_before(first->op, a->op) && op_succeeded_before(a->op, last->op))
 			return a;
 	return NULL;
 }
@@ -352,7 +349,7 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 		if (live_is_judged(p, read->op))
 			continue;
 		const struct access *source = only_source(all, read), *first = first_read_of(all, read);
-		if (!source || precedes(source->op, first->op))
+		if (!source || op_succeeded_before(source->op, first->op))
 			continue;
 		const struct access *write = between(all->writes, all->writes_n, first, read);
 		const struct access *other = write ? write : between(all->reads, all->reads_n, first, read);

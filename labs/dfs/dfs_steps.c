@@ -2,6 +2,7 @@
 
 #include "inject.h"
 #include "kit.h"
+#include "op_facts.h"
 #include "scene.h"
 #include "suspects.h"
 #include "swarm.h"
@@ -163,12 +164,6 @@ void dfs_write_blocks(struct play *p, int n, bool parity, int digits)
 
 /* --- properties that must hold soon --- */
 
-/* The end of a request: its reply, or else its arrival. */
-static uint64_t outcome_of(const struct op *op)
-{
-	return op->return_seq ? op->return_seq : op->call_seq;
-}
-
 /* Goes on after the first finding, because a node may notice a corrupt replica only when it is read. */
 static bool holds_for_all(struct play *p, dfs_block_check *check, struct finding *f)
 {
@@ -182,7 +177,7 @@ static bool holds_for_all(struct play *p, dfs_block_check *check, struct finding
 			*f = (struct finding){ .rule = "a node answers locate", .expected = "locate_ok", .seen = say_answer(p, op),
 				.kind = FINDING_OTHER, .hint = "n1 may refuse only briefly after a restart. What is it waiting for?",
 				.lesson_rule = RULE_STARTUP, .subject = SUBJECT("request", "locate", op->call_seq),
-				.claims = { CLAIM_WRONG(outcome_of(op), "did not serve it") } };
+				.claims = { CLAIM_WRONG(op_last_seq(op), "did not serve it") } };
 			return false;
 		}
 		for (int index = 0; index < length; index++) {
@@ -290,7 +285,7 @@ bool dfs_is_readable(struct play *p, struct dfs_version *v, lane_set listed, str
 		RULE_DURABLE_REPLICAS,
 		.subject = dfs_subject(p, v),
 		.claims = { CLAIM(v->commit->return_seq, "committed it"), listing(p, v, listed, !read),
-			CLAIM_WRONG(read ? outcome_of(read) : 0, "did not return it") } };
+			CLAIM_WRONG(read ? op_last_seq(read) : 0, "did not return it") } };
 	return false;
 }
 
@@ -359,7 +354,7 @@ bool dfs_is_served(struct play *p, struct dfs_version *v, lane_set listed, struc
 			.lesson_rule = v->corrupted & lane_bit(failed->node) || !had_only_older(v, failed->node) ?
 			rule_of_copies(p, v) : RULE_NO_STALE_REPLICAS,
 			.subject = dfs_subject(p, v),
-			.claims = { listing(p, v, listed, false), CLAIM_WRONG(outcome_of(failed), "did not return it") } };
+			.claims = { listing(p, v, listed, false), CLAIM_WRONG(op_last_seq(failed), "did not return it") } };
 	return !failed;
 }
 

@@ -1,5 +1,6 @@
 /* kafka_values.c - messages that are not integers. Their key is not a number, so the log's checker ignores them. */
 #include "kafka.h"
+#include "payload_text.h"
 
 #define KEY "orders/eu west"
 #define KEY_JSON "\"" KEY "\""
@@ -8,26 +9,18 @@
 static const char *const messages[] = { "0", "0", "-1", "\"\"", "false", "\"a \\\"b\\\"\"", "[1,[2]]", "{\"type\":7}",
 	"5000000000", "0.5", "\"" TIMES_10(TIMES_10("a long line ")) "\"" };
 
-static size_t span_of(struct slice text, const char *characters)
-{
-	size_t end = 0;
-	while (end < text.n && text.s[end] && strchr(characters, text.s[end]))
-		end++;
-	return end;
-}
-
 bool next_integer(struct slice value, size_t *pos, int64_t *out)
 {
 	enum { NUMBER_MAX = 40 }; /* characters; this keeps the search linear */
 	while (*pos < value.n) {
 		struct slice rest = { value.s + *pos, value.n - *pos };
-		struct slice digits = { rest.s, span_of(rest, "0123456789") };
+		struct slice digits = { rest.s, payload_span(rest, "0123456789") };
 		bool is_negative = *pos > 0 && rest.s[-1] == '-' && (*pos == 1 || strchr("[,: ", rest.s[-2]));
 		*pos += digits.n ? digits.n : 1;
 		rest.n = rest.n < NUMBER_MAX ? rest.n : NUMBER_MAX;
 		if (!digits.n || is_negative)
 			continue;
-		if (slice_int((struct slice){ rest.s, span_of(rest, "0123456789.eE+-") }, out) ||
+		if (slice_int((struct slice){ rest.s, payload_span(rest, "0123456789.eE+-") }, out) ||
 			slice_int(digits, out))
 			return true;
 	}

@@ -12,6 +12,7 @@
 #include "phase.h"
 #include "scene.h"
 #include "query.h"
+#include "sorted_search.h"
 #include "suspects.h"
 #include "wording.h"
 
@@ -251,15 +252,8 @@ static bool covers(const struct paxos_promise *promise, int64_t slot)
 /* The highest-ballot vote that the promise reports for a slot, or NULL. */
 static const struct vote *reported(const struct paxos_promise *promise, int64_t slot)
 {
-	size_t low = 0, high = promise->votes_n;
-	while (low < high) {
-		size_t middle = (low + high) / 2;
-		if (promise->votes[middle].slot < slot)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < promise->votes_n && promise->votes[low].slot == slot ? &promise->votes[low] : NULL;
+	size_t i = COUNT_BELOW(promise->votes, promise->votes_n, slot, slot);
+	return i < promise->votes_n && promise->votes[i].slot == slot ? &promise->votes[i] : NULL;
 }
 
 static int64_t reported_ballot(const struct paxos_promise *promise, int64_t slot)

@@ -4,6 +4,7 @@
  * after its call, or never. A broker that restarts may release the messages in flight, or keep their deadlines, or set
  * new ones. */
 #include "field.h"
+#include "op_facts.h"
 #include "query.h"
 #include "queue.h"
 #include "suspects.h"
@@ -48,11 +49,6 @@ int64_t queue_slack_ms(const struct play *p)
 }
 
 static const struct queue_request *request_of(const struct op *op) { return op->data; }
-
-static bool precedes(const struct op *a, const struct op *b)
-{
-	return a->status == OP_OK && a->return_seq < b->call_seq;
-}
 
 bool queue_matches(const char *pattern, const char *subject)
 {
@@ -102,7 +98,7 @@ static bool is_undisturbed(const struct rules *r, const struct op *delivery, con
 	for (size_t i = 0; i < r->n && r->op[i]->call_seq < other->return_seq; i++) {
 		const struct queue_request *q = request_of(r->op[i]);
 		if (q->kind == QUEUE_NACK && q->subscription == d->subscription && q->value == d->value &&
-			!precedes(r->op[i], first))
+			!op_succeeded_before(r->op[i], first))
 			return false;
 	}
 	return true;
@@ -114,7 +110,7 @@ static bool was_answered(const struct rules *r, const struct op *delivery, const
 	if (crash_between(r, delivery->call_seq, before->return_seq))
 		return false;
 	for (size_t i = 0; i < r->n && r->op[i]->call_seq < before->call_seq; i++)
-		if (request_of(r->op[i])->delivery == delivery && precedes(r->op[i], before))
+		if (request_of(r->op[i])->delivery == delivery && op_succeeded_before(r->op[i], before))
 			return true;
 	return false;
 }
@@ -148,7 +144,7 @@ static void add_op(const struct rules *r, struct view *v, size_t i)
 	const struct op *op = r->op[i];
 	const struct queue_request *q = request_of(op);
 	struct copy *c = copy_of(r, v, q->value);
-	bool certain = precedes(op, v->receive);
+	bool certain = op_succeeded_before(op, v->receive);
 	if (q->kind == QUEUE_SUBSCRIBE) {
 		v->subscribe = v->subscribe ? v->subscribe : op;
 		v->subscribed = v->subscribed || !certain ? v->subscribed : op;
@@ -179,7 +175,7 @@ static struct view look(const struct rules *r, const struct op *receive, const s
 			add_op(r, &v, i);
 	}
 	for (const struct copy *c = room; c < room + r->values; c++)
-		v.certainly_held += c->in_flight && !c->may_be_acked && precedes(c->in_flight, receive) &&
+		v.certainly_held += c->in_flight && !c->may_be_acked && op_succeeded_before(c->in_flight, receive) &&
 			request_of(c->in_flight)->consumer == request_of(receive)->consumer;
 	return v;
 }
@@ -192,7 +188,8 @@ static bool certainly_exists(const struct rules *r, const struct view *v)
 
 static bool was_routed(const struct view *v, const struct copy *c)
 {
-	return c->publish && v->subscribed && precedes(c->publish, v->receive) && precedes(v->subscribed, c->publish) &&
+	return c->publish && v->subscribed && op_succeeded_before(c->publish, v->receive) &&
+		op_succeeded_before(v->subscribed, c->publish) &&
 		queue_matches(v->subscription->subject, request_of(c->publish)->subject);
 }
 
@@ -276,7 +273,7 @@ static void check_routing(const struct rules *r, const struct view *v, const str
 				v->subscription->subject),
 			.hint = "do you compare whole tokens? * stands for exactly one, and > for one or more",
 			.lesson_rule = queue_routing_rule(v->subscription->subject) }, NULL);
-	if (precedes(c->publish, v->subscribe))
+	if (op_succeeded_before(c->publish, v->subscribe))
 		report(r, c->publish, v->receive, (struct finding){ .rule = "a subscription starts empty",
 			.kind = FINDING_SAFETY, .expected = "only messages published after the subscription was created",
 			.hint = "is a message routed when it is published, to the subscriptions that exist then?",
@@ -416,7 +413,7 @@ static bool is_delivered_later(const struct rules *r, const struct view *v, int6
 	for (size_t i = 0; i < r->n; i++) {
 		const struct queue_request *q = request_of(r->op[i]);
 		if (q->kind == QUEUE_RECEIVE && q->subscription == v->subscription && q->value == value &&
-			precedes(v->receive, r->op[i]))
+			op_succeeded_before(v->receive, r->op[i]))
 			return true;
 	}
 	return false;
@@ -492,9 +489,10 @@ static void check_omissions(const struct rules *r, const struct view *v, const s
 		(!got && s->prefetch && v->possibly_held >= s->prefetch))
 		return;
 	for (const struct copy *c = v->copy; c < v->copy + r->values; c++) {
-		bool arrived = source ? c->publish && precedes(v->subscribed, c->publish) &&
+		bool arrived = source ? c->publish && op_succeeded_before(v->subscribed, c->publish) &&
 			is_dead(r, source, &source->copy[c - v->copy]) : was_routed(v, c);
-		if (!arrived || !is_ready(v, c) || (got && (c->possible_deliveries || !precedes(c->publish, got->publish))))
+		if (!arrived || !is_ready(v, c) || (got && (c->possible_deliveries ||
+				!op_succeeded_before(c->publish, got->publish))))
 			continue;
 		if (excused-- == 0)
 			fail_missing(r, v, c, source != NULL);

@@ -35,7 +35,7 @@ struct store {
 	int replicas;
 	bool lacks_deletes;    /* quorum_lacks_deletes */
 	bool puts_zero;        /* the next put has the value 0 */
-	int64_t began_ns, from_ns;
+	int64_t from_ns;
 	int64_t next;          /* of the scripts: the key whose turn it is */
 };
 
@@ -50,7 +50,7 @@ static void begin(struct play *p)
 {
 	struct store *s = arena_zero(play_arena(p), sizeof *s);
 	s->replicas = (int)config_of(p, "n");
-	s->from_ns = s->began_ns = play_now(p);
+	s->from_ns = play_now(p);
 	play_set_data(p, s);
 }
 

@@ -23,6 +23,7 @@
 #include "kv_shortcuts.h"
 #include "kv_workload.h"
 #include "lab_page.h"
+#include "op_facts.h"
 #include "parts/boundary_crashes.h"
 #include "parts/pace.h"
 #include "parts/pictures.h"
@@ -372,11 +373,6 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 
 /* --- requests that come again --- */
 
-static bool is_result(const struct op *o)
-{
-	return o->status == OP_OK || (o->status == OP_FAILED && (o->code == ERROR_NO_KEY || o->code == ERROR_PRECONDITION));
-}
-
 /* Two requests of one operation have the same answer, as far as they have any. */
 static void need_same(struct play *p, const struct kv_op *o, const struct op *first, const struct op *again,
 	const char *hint)
@@ -386,7 +382,8 @@ static void need_same(struct play *p, const struct kv_op *o, const struct op *fi
 		"the same reply to both copies of {x} (session s{0}, seq {1})",
 		"{b} replied {y}, then {d} replied {z}", NULL, .kind = FINDING_SAFETY,
 		.property = PROPERTY_SAME_REPLY };
-	if (is_result(first) && is_result(again) && (first->status != again->status || first->code != again->code))
+	if (op_has_kv_result(first) && op_has_kv_result(again) &&
+			(first->status != again->status || first->code != again->code))
 		FAIL_AS(p, &two_answers, .at = { first->call_seq, first->return_seq, again->call_seq, again->return_seq },
 			.n = { o->session, o->seq }, .hint = hint,
 			.text = { kv_name(p, o), play_quote(p, first->answer), play_quote(p, again->answer) },
@@ -503,7 +500,7 @@ static const struct op *ask_around(struct play *p, int node, const char *body)
 	for (int64_t until = play_now(p) + KV_GIVE_UP_MS * NS_PER_MS;; node = (node + 1) % play_nodes(p)) {
 		const struct op *o = play_send_body(p, -1, node, slice_of(body), KV_TRY_MS);
 		play_wait(p, o);
-		if (is_result(o) || is_malformed(o) || play_now(p) >= until)
+		if (op_has_kv_result(o) || is_malformed(o) || play_now(p) >= until)
 			return o;
 		play_for(p, KV_PAUSE_MS);
 	}
@@ -862,7 +859,7 @@ static void play_check(struct play *p)
 	const struct op *o = NULL, *rejected_write = NULL;
 	for (size_t i = 0; i < ARRAY_LEN(asks); i++) {
 		o = ask_around(p, o ? o->node : 0, play_text(p, "{%s,\"session\":\"s%zu\",\"seq\":1}", asks[i].keys, i + 1));
-		if (asks[i].lacks ? !is_malformed(o) : !is_result(o))
+		if (asks[i].lacks ? !is_malformed(o) : !op_has_kv_result(o))
 			FAIL_AS(p, asks[i].lacks ? &taken : &refused, .at = { o->call_seq, o->return_seq },
 				.text = { play_quote(p, o->request), say_answer(p, o), asks[i].lacks },
 				.hint = asks[i].lacks || is_malformed(o) ? NULL : "the client tried every node for 10 s. If a leader "

@@ -142,12 +142,6 @@ void raft_storage(struct play *p, lane_set set, int64_t n)
 
 /* --- messages that come late, and a log that is wrong for long --- */
 
-static bool has_ended(struct play *p, void *op)
-{
-	(void)p;
-	return ((const struct op *)op)->status != OP_PENDING;
-}
-
 /* Messages of the leader to one follower overtake one another, until the last command is committed. */
 void raft_burst(struct play *p, lane_set near, int64_t n)
 {
@@ -159,7 +153,7 @@ void raft_burst(struct play *p, lane_set near, int64_t n)
 		op = raft_send(p, leader, 2000);
 		play_for(p, GAP_MS);
 	}
-	play_until(p, has_ended, op, 1500);
+	play_until(p, raft_op_has_ended, op, 1500);
 }
 
 enum { UNCOMMITTED = 50, LINK_MS = 40, BACKUP_MS = 2500 };
@@ -432,11 +426,6 @@ void raft_wins(struct play *p, lane_set set, int64_t n)
 	scene_alone(p, scene_all(p));
 }
 
-static bool has_more_entries(struct play *p, void *entries)
-{
-	return raft_world(p)->raft.log.entries > *(int64_t *)entries;
-}
-
 /* (a) to (e) of Figure 8, as far as elections go that way. s1 leads, s2 has its entries, s5 has another one. With
  * commands of more than 30,000 bytes, one message cannot bring both entries, and what s1 adds in its next term. */
 void raft_figure_8(struct play *p, lane_set set, int64_t pad)
@@ -470,7 +459,7 @@ void raft_figure_8(struct play *p, lane_set set, int64_t pad)
 	if (!play_sometimes(p, elect(p, s1, lane_bit(s2) | lane_bit(s3), STEER_MS), situation))
 		return;
 	int64_t entries = raft_world(p)->raft.log.entries;
-	play_until(p, has_more_entries, &entries, pace_election_ms(p, 500));
+	play_until(p, raft_has_more_entries, &entries, pace_election_ms(p, 500));
 	scene_alone(p, scene_all(p));
 	scene_kill(p, lane_bit(s1));
 	scene_start(p, lane_bit(s5));

@@ -54,7 +54,7 @@ static const struct wording
 		.lesson_rule = RULE_MAJORITIES, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('b', "acknowledged it") } };
 
-static bool has_ended(struct play *p, void *op)
+bool raft_op_has_ended(struct play *p, void *op)
 {
 	(void)p;
 	return ((const struct op *)op)->status != OP_PENDING;
@@ -100,7 +100,7 @@ static void need_change(struct play *p, const char *what, int node, lane_set aft
 	struct op *op = NULL;
 	while (!op || op->status != OP_OK) {
 		op = send_change(p, raft_need_leader(p), what, node, CHANGE_MS);
-		play_until(p, has_ended, op, CHANGE_MS);
+		play_until(p, raft_op_has_ended, op, CHANGE_MS);
 		if (op->status == OP_FAILED && op->code == ERROR_NOT_SUPPORTED)
 			play_need_answer(p, op);
 		if (op->status == OP_PENDING || (op->status != OP_OK && play_now(p) > until))
@@ -223,7 +223,7 @@ void raft_early_change(struct play *p, lane_set set, int64_t timeout_ms)
 		return;
 	bool leads = raft_node(p, lane_first(here))->role == RAFT_LEADER;
 	struct op *op = send_change(p, lane_first(here), "remove", lane_first(away), timeout_ms);
-	play_until(p, has_ended, op, timeout_ms);
+	play_until(p, raft_op_has_ended, op, timeout_ms);
 	if (op->status == OP_OK)
 		FAIL_AS(p, &early_change, .at = { op->call_seq, op->return_seq },
 			.text = { play_quote(p, op->request), play_quote(p, op->answer) });

@@ -840,7 +840,7 @@ static void applied(struct play *p, lane_set set, int64_t limit_ms)
 	raft_need_applied(p, limit_ms);
 }
 
-static bool has_more_entries(struct play *p, void *entries)
+bool raft_has_more_entries(struct play *p, void *entries)
 {
 	return raft_world(p)->raft.log.entries > *(int64_t *)entries;
 }
@@ -851,7 +851,7 @@ static void need_stuck(struct play *p, lane_set set, int64_t ms)
 	(void)set;
 	let_settle(p);
 	int64_t entries = log->entries;
-	if (!play_is_partial(p) && play_until(p, has_more_entries, &entries, ms))
+	if (!play_is_partial(p) && play_until(p, raft_has_more_entries, &entries, ms))
 		FAIL_AS(p, &minority_commits, .at = { log->entry[log->entries].seq }, .n = { entries, log->entries },
 			.lesson_rule = members_may_differ(p) ? RULE_MAJORITIES : RULE_COMMIT);
 }
@@ -864,7 +864,7 @@ static void need_refusal(struct play *p, lane_set set, int64_t timeout_ms)
 	play_wait(p, op);
 	bool is_other_error = op->answer.n && op->status != OP_OK && op->code != ERROR_UNAVAILABLE;
 	if (is_other_error)
-		play_until(p, has_more_entries, &entries, COMMIT_MS);
+		play_until(p, raft_has_more_entries, &entries, COMMIT_MS);
 	bool forwarded = log->entries > entries; /* then the follower may not know the outcome */
 	if (!op->answer.n && !forwarded && play_supports(p, EXACT_TIME, "the check that a follower replies"))
 		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->call_seq }, .text = { "did not reply" });

@@ -70,6 +70,9 @@ const struct applied_node *raft_applied(struct play *, int node);
 lane_set raft_company(struct play *);
 /* The nodes of a list of names. */
 lane_set raft_names(struct play *, const json_t *);
+/* For play_until. `entries` is an int64_t. */
+bool raft_has_more_entries(struct play *, void *entries);
+bool raft_op_has_ended(struct play *, void *op);
 /* "n1 is leader of term 3, ..., and has applied 7 of 9 entries; n2 ..." */
 const char *raft_stories(struct play *, lane_set);
 

@@ -8,11 +8,6 @@
 #include "redelivery.h"
 #include "situation.h"
 
-static bool has_applied_more(struct play *p, void *entries)
-{
-	return raft_world(p)->raft.log.entries > *(int64_t *)entries;
-}
-
 /* The leader crashes in a step in which it applies an entry. Some of these steps take a snapshot. Only one follower has
  * that entry, so the restarted leader's copy is needed while that follower is cut off. */
 void raft_torn_snapshots(struct play *p, lane_set set, int64_t times)
@@ -26,7 +21,7 @@ void raft_torn_snapshots(struct play *p, lane_set set, int64_t times)
 		int64_t entries = r->log.entries;
 		scene_alone(p, lane_bit(behind));
 		raft_send(p, leader, COMMIT_MS);
-		if (play_until(p, has_applied_more, &entries, COMMIT_MS) && r->node[leader].role == RAFT_LEADER) {
+		if (play_until(p, raft_has_more_entries, &entries, COMMIT_MS) && r->node[leader].role == RAFT_LEADER) {
 			raft_tear(r, p, leader);
 			scene_alone(p, scene_all(p) & ~lane_bit(leader) & ~lane_bit(behind));
 			raft_need_commits(p, 1, 0);

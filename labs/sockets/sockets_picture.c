@@ -1,21 +1,7 @@
 /* sockets_picture.c - the bytes on each connection, from the steps that sock.c records. */
 #include "compare.h"
 #include "parts/pictures.h"
-
-static bool take_prefix(struct slice *s, const char *prefix)
-{
-	size_t n = strlen(prefix);
-	if (s->n < n || memcmp(s->s, prefix, n) != 0)
-		return false;
-	*s = (struct slice){ s->s + n, s->n - n };
-	return true;
-}
-
-static struct slice up_to(struct slice s, char end)
-{
-	const char *at = s.n ? memchr(s.s, end, s.n) : NULL;
-	return at ? (struct slice){ s.s, (size_t)(at - s.s) } : s;
-}
+#include "slice_split.h"
 
 static void put(const struct observation *o, struct chart_column *c, const char *row, int look, const char *text)
 {
@@ -26,9 +12,9 @@ static void put(const struct observation *o, struct chart_column *c, const char 
 static void add_bytes(const struct observation *o, struct chart_column *c, const char *row, int look, struct slice text)
 {
 	int64_t before, more;
-	if (!slice_int(up_to(slice_of(chart_cell(c, picture_row(o, 0, row))->text.s), ' '), &before))
+	if (!slice_int(slice_before(slice_of(chart_cell(c, picture_row(o, 0, row))->text.s), ' '), &before))
 		before = 0;
-	if (!slice_int(up_to(text, ' '), &more) || more < 0 || more > INT64_MAX - before)
+	if (!slice_int(slice_before(text, ' '), &more) || more < 0 || more > INT64_MAX - before)
 		return;
 	put(o, c, row, look, chart_printf("%lld byte%s", (long long)before + more, before + more == 1 ? "" : "s").s);
 }
@@ -44,11 +30,11 @@ static void draw_framing(const struct observation *o, struct slice client, struc
 
 static void step(const struct observation *o)
 {
-	struct slice text = o->event->text, name = up_to(text, ' ');
+	struct slice text = o->event->text, name = slice_before(text, ' ');
 	if (o->event->kind != EVENT_SOCK || o->event->arg <= 0 || name.n == text.n)
 		return;
 	text = (struct slice){ text.s + name.n + 1, text.n - name.n - 1 };
-	bool sent = take_prefix(&text, "sent "), received = !sent && take_prefix(&text, "received ");
+	bool sent = slice_take_prefix(&text, "sent "), received = !sent && slice_take_prefix(&text, "received ");
 	bool half_close = slice_is(text, "shut down its sending side"), eof = slice_ends_with(text, "reached end of file");
 	struct chart_column *c = picture_column(o, 0, chart_text_of(name).s, 0);
 	if (!c)
@@ -67,14 +53,14 @@ static void step(const struct observation *o)
 		put(o, c, "last received", look, chart_text_of(text).s);
 	if (eof && silent)
 		put(o, c, "last received", CHART_ORANGE, "no reply");
-	if (take_prefix(&text, "could not connect: "))
+	if (slice_take_prefix(&text, "could not connect: "))
 		put(o, c, "last received", CHART_ORANGE, chart_text_of(text).s);
 	if (eof || (!sent && !received))
 		put(o, c, "last other step", CHART_TAN, eof ? "server closed" : chart_text_of(text).s);
 	int client = lane_find(o->lanes, name);
 	if (client < 0)
 		return;
-	struct chart_text label = chart_text_of(up_to(text, ':'));
+	struct chart_text label = chart_text_of(slice_before(text, ':'));
 	if (received && eof)
 		label = chart_printf("%s, server closes", label.s);
 	if (sent || half_close)

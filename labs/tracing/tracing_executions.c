@@ -3,6 +3,7 @@
  * A job that ran several times has interleaved calls. The parents of their client spans say which execution made which.
  * An execution is skipped if its request was duplicated or shares its msg_id, or if no spans tell it from the others.
  * The bounds allow a caller to accept a late reply to an earlier attempt. */
+#include "compare.h"
 #include "tracing.h"
 #include "phase.h"
 #include "wording.h"
@@ -87,11 +88,6 @@ static int64_t time_ms(const struct execution *x, uint64_t seq)
 	return seq ? trace_at(play_trace(x->p), seq)->t_ns / NS_PER_MS : NEVER;
 }
 
-static int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* False if the execution of some attempt is unknown. */
 static bool find_attempts(const struct execution *x, const struct job *call, struct attempts *found)
 {
@@ -142,15 +138,15 @@ static struct period follow_call(const struct execution *x, const struct job *ca
 	for (int i = 0; i < all->n; i++) {
 		const struct attempt *a = all->at[i];
 		int64_t sent_ms = time_ms(x, a->sent->seq);
-		end.earliest_ms = lesser(end.earliest_ms, time_ms(x, a->answered));
-		end.latest_ms = lesser(sent_ms + LONGEST_MS, time_ms(x, a->answered));
+		end.earliest_ms = int64_min(end.earliest_ms, time_ms(x, a->answered));
+		end.latest_ms = int64_min(sent_ms + LONGEST_MS, time_ms(x, a->answered));
 		if (i + 1 < all->n)
 			need_retry(x, call, a, all->at[i + 1]->sent->seq);
 		if (x->has_spans)
-			need_duration(x, client_span(call, a), a->sent->seq, lesser(SHORTEST_MS, end.earliest_ms - sent_ms),
+			need_duration(x, client_span(call, a), a->sent->seq, int64_min(SHORTEST_MS, end.earliest_ms - sent_ms),
 				end.latest_ms - sent_ms);
 		if (i + 1 == ATTEMPTS)
-			end.earliest_ms = lesser(end.earliest_ms, sent_ms + SHORTEST_MS);
+			end.earliest_ms = int64_min(end.earliest_ms, sent_ms + SHORTEST_MS);
 	}
 	return end;
 }

@@ -467,10 +467,6 @@ static void random_reports(void **state)
 			if (order == LIN_REAL_TIME)
 				core_holds(op, ARRAY_LEN(op), &r, "random");
 		}
-		struct buf b = BUF_EMPTY;
-		lin_print(&b, op, &r);
-		assert_true(b.n > 0);
-		buf_done(&b);
 		arena_done(&a);
 	}
 }
@@ -535,11 +531,8 @@ static void lists_and_queues(void **state)
 		order_holds(op, n, &r, LIN_REAL_TIME);
 		failed += r.verdict == LIN_FAIL;
 		assert_int_equal(r.verdict, LIN_FAIL);
-		if (r.core_n < 2 || r.core_n > 4) {
-			struct buf d = BUF_EMPTY;
-			lin_print(&d, op, &r);
-			fail_msg("%s: %s", m->name, buf_cstr(&d));
-		}
+		if (r.core_n < 2 || r.core_n > 4)
+			fail_msg("%s: a core of %zu operations", m->name, r.core_n);
 		arena_done(&a);
 	}
 	assert_true(failed > 100);
@@ -623,9 +616,6 @@ static void unknown(void **state)
 	assert_true(r.out_of_states && !r.out_of_bytes);
 	assert_true(r.states <= 500 && r.steps_n > 0 && r.placed < r.ops && r.core_n == 0);
 	order_holds(op, n, &r, LIN_REAL_TIME);
-	struct buf b = BUF_EMPTY;
-	lin_print(&b, op, &r);
-	assert_non_null(strstr(buf_cstr(&b), "Undecided: the search reached its state limit after 500 states"));
 	r = lin_check(&a, &lin_map, op, n, &(struct lin_options){ .bytes = 100000 });
 	assert_int_equal(r.verdict, LIN_UNKNOWN);
 	assert_true(r.out_of_bytes && !r.out_of_states && r.bytes <= 100000 && r.placed < r.ops);
@@ -635,11 +625,6 @@ static void unknown(void **state)
 	assert_true(r.out_of_bytes && !r.out_of_states && r.bytes <= 4 << 20 && r.bytes >= 2 << 20);
 	assert_true(r.states > 50000 && r.placed > 0 && r.placed < r.ops && r.steps_n >= r.placed);
 	order_holds(op, n, &r, LIN_REAL_TIME);
-	b.n = 0;
-	lin_print(&b, op, &r);
-	assert_non_null(strstr(buf_cstr(&b), "Undecided: the search reached its memory limit after "));
-	assert_non_null(strstr(buf_cstr(&b), "The longest valid order covers "));
-	buf_done(&b);
 	r = lin_check(&a, &lin_map, op, n, &(struct lin_options){ .bytes = 1 });
 	assert_int_equal(r.verdict, LIN_UNKNOWN);
 	/* A budget that is just not enough, and one that is. */
@@ -670,28 +655,19 @@ static void hard_key_hides_nothing(void **state)
 	arena_done(&a);
 }
 
-static void printed(void **state)
+static void whole_report(void **state)
 {
 	(void)state;
 	struct script s;
 	struct arena a;
-	struct buf b = BUF_EMPTY;
 	arena_init(&a);
 	script_read(&s, "0k7:w1 0) 1k7:w2 1) 2k7:r1 2)");
 	struct lin_report r = lin_check(&a, &lin_map, s.op, s.n, NULL);
-	lin_print(&b, s.op, &r);
-	assert_string_equal(buf_cstr(&b),
-		"Key 7 (0 of 1 keys passed):\n"
-		"These operations have no valid order, regardless of the others:\n"
-		"  client 0: write 1  (1 to 2)\n"
-		"  client 1: write 2  (3 to 4)\n"
-		"  client 2: read -> 1  (5 to 6)\n"
-		"The longest valid order covers 2 of 3 operations:\n"
-		"  nil  client 0: write 1  (1 to 2)  1\n"
-		"  1  client 1: write 2  (3 to 4)  2\n"
-		"One of these must come next, but none leads to a complete order:\n"
-		"  client 2: read -> 1  (5 to 6)\n");
-	buf_done(&b);
+	assert_true(r.by_key && r.key == 7 && r.parts == 1 && r.parts_passed == 0);
+	assert_true(r.core_minimal && r.core_n == 3 && r.core[0] == 0 && r.core[1] == 1 && r.core[2] == 2);
+	assert_true(r.ops == 3 && r.placed == 2 && r.steps_n == 2 && r.steps[0].op == 0 && r.steps[1].op == 1);
+	assert_true(r.steps[0].before.w[0] == LIN_NIL && r.steps[0].after.w[0] == 1 && r.steps[1].after.w[0] == 2);
+	assert_true(r.blocked_n == 1 && r.blocked[0] == 2);
 	arena_done(&a);
 }
 
@@ -700,7 +676,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(small_histories), cmocka_unit_test(all_histories_of_up_to_4), cmocka_unit_test(random_histories),
 		cmocka_unit_test(random_reports), cmocka_unit_test(lists_and_queues), cmocka_unit_test(many_at_a_time),
-		cmocka_unit_test(unknown), cmocka_unit_test(hard_key_hides_nothing), cmocka_unit_test(printed),
+		cmocka_unit_test(unknown), cmocka_unit_test(hard_key_hides_nothing), cmocka_unit_test(whole_report),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

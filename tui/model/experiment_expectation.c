@@ -4,6 +4,7 @@
 
 #include "experiment.h"
 #include "run_command.h"
+#include "slice_split.h"
 
 bool mentions_word(struct slice text, struct slice word)
 {
@@ -16,20 +17,11 @@ bool mentions_word(struct slice text, struct slice word)
 	return false;
 }
 
-static bool take_prefix(struct slice *text, const char *prefix)
-{
-	size_t n = strlen(prefix);
-	if (text->n < n || memcmp(text->s, prefix, n) != 0)
-		return false;
-	*text = (struct slice){ text->s + n, text->n - n };
-	return true;
-}
-
 /* "n1 n3 but not n2" */
 static bool has_words(struct slice text, struct slice words, bool is_wanted)
 {
 	while (words.n) {
-		if (take_prefix(&words, "but not "))
+		if (slice_take_prefix(&words, "but not "))
 			is_wanted = false;
 		if (mentions_word(text, line_take_word(&words)) != is_wanted)
 			return false;
@@ -56,13 +48,13 @@ static bool value_meets(struct slice expected, const struct measured_value *v, c
 		return true;
 	if (v->is_failure)
 		return slice_is(expected, "an error") && mentions_word(text, SLICE("error"));
-	if (take_prefix(&expected, "with "))
+	if (slice_take_prefix(&expected, "with "))
 		return has_words(text, expected, true);
-	if (take_prefix(&expected, "without "))
+	if (slice_take_prefix(&expected, "without "))
 		return has_words(text, expected, false);
-	if (take_prefix(&expected, "at least "))
+	if (slice_take_prefix(&expected, "at least "))
 		return strtod(v->text, NULL) >= strtod(expected.s, NULL);
-	if (take_prefix(&expected, "at most "))
+	if (slice_take_prefix(&expected, "at most "))
 		return strtod(v->text, NULL) <= strtod(expected.s, NULL);
 	if (slice_is(expected, "growing"))
 		return is_growing(v->text);

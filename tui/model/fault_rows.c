@@ -2,7 +2,9 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
 #include "reachability.h"
+#include "sorted_search.h"
 
 enum { LISTED_MAX = 200 };
 
@@ -32,17 +34,12 @@ static void append(struct fault_rows *f, const struct event *e)
 	f->cuts = false;
 }
 
-static bool starts_with(struct slice text, const char *word)
-{
-	return text.n >= strlen(word) && memcmp(text.s, word, strlen(word)) == 0;
-}
-
 /* Cuts are told by their result, and the other faults as they were injected. */
 static void merge(struct fault_rows *f, const struct lanes *lanes, const struct moment *now, const struct event *e)
 {
 	struct fault_row *row = &f->row[f->n - 1];
 	struct buf text = BUF_EMPTY, cuts = BUF_EMPTY;
-	bool is_cut = starts_with(e->text, "cut ") || starts_with(e->text, "uncut ");
+	bool is_cut = slice_starts_with(e->text, "cut ") || slice_starts_with(e->text, "uncut ");
 	buf_printf(&text, "%.*s", (int)f->listed, row->text ? row->text : "");
 	if (!is_cut && !slice_eq(buf_as_slice(&text), e->text))
 		buf_printf(&text, "%s%.*s", text.n ? "; " : "", SLICE_ARG(e->text));
@@ -81,13 +78,5 @@ void fault_rows_done(struct fault_rows *f)
 
 int64_t fault_rows_find(const struct fault_rows *f, uint64_t seq)
 {
-	size_t lo = 0, hi = f->n;
-	while (lo < hi) {
-		size_t mid = lo + (hi - lo) / 2;
-		if (f->row[mid].seq <= seq)
-			lo = mid + 1;
-		else
-			hi = mid;
-	}
-	return (int64_t)lo - 1;
+	return (int64_t)COUNT_UP_TO(f->row, f->n, seq, seq < UINT32_MAX ? (uint32_t)seq : UINT32_MAX) - 1;
 }

@@ -23,23 +23,13 @@ struct block {
 	bool is_whole;       /* which of the two is shown */
 };
 
-static bool starts(struct slice text, const char *with)
-{
-	return text.n >= strlen(with) && memcmp(text.s, with, strlen(with)) == 0;
-}
-
-static const char *find(struct slice text, const char *needle)
-{
-	return text.n ? memmem(text.s, text.n, needle, strlen(needle)) : NULL;
-}
-
 /* Takes the lines up to a blank one, and the blank lines after them. */
 static struct slice take_block(struct slice *text)
 {
 	struct slice block = { text->s, 0 };
 	for (bool fenced = false; text->n && (fenced || *text->s != '\n');)
 		block.n += guide_take_line(text, &fenced).n;
-	while (starts(*text, "\n"))
+	while (slice_starts_with(*text, "\n"))
 		*text = (struct slice){ text->s + 1, text->n - 1 };
 	return block;
 }
@@ -48,12 +38,14 @@ static struct slice take_block(struct slice *text)
 
 static bool is_exercise(struct slice passage)
 {
-	return starts(passage, "**See it.**") || starts(passage, "**Guess.**") || starts(passage, "### Break it\n");
+	return slice_starts_with(passage, "**See it.**") || slice_starts_with(passage, "**Guess.**") ||
+		slice_starts_with(passage, "### Break it\n");
 }
 
 static bool begins_passage(struct slice text)
 {
-	return starts(text, "#") || starts(text, "**Answer.**") || starts(text, "`" LESSON_ANSWER_KEY) || is_exercise(text);
+	return slice_starts_with(text, "#") || slice_starts_with(text, "**Answer.**") ||
+		slice_starts_with(text, "`" LESSON_ANSWER_KEY) || is_exercise(text);
 }
 
 static struct slice take_passage(struct slice *text)
@@ -61,7 +53,8 @@ static struct slice take_passage(struct slice *text)
 	struct slice all = *text;
 	do
 		take_block(text);
-	while (text->n && (!begins_passage(*text) || (starts(all, "**See it.**") && starts(*text, "**Guess.**"))));
+	while (text->n && (!begins_passage(*text) || (slice_starts_with(all, "**See it.**") &&
+			slice_starts_with(*text, "**Guess.**"))));
 	return (struct slice){ all.s, all.n - text->n };
 }
 
@@ -78,7 +71,7 @@ static int line_of(const struct lesson_window *w, const char *at)
 /* The lowest is chosen, and INT_MAX never is. */
 static int rank(const struct lesson_window *w, struct slice passage)
 {
-	if (!is_exercise(passage) && !find(passage, INLINE_COMMAND) && !find(passage, INDENT "dlab "))
+	if (!is_exercise(passage) && !slice_find(passage, INLINE_COMMAND) && !slice_find(passage, INDENT "dlab "))
 		return INT_MAX;
 	int above = w->top - (line_of(w, passage.s + passage.n) - 1);
 	int below = line_of(w, passage.s) + 1 - (w->top + w->height - 1);
@@ -122,7 +115,7 @@ static void print_command_lines(struct buf *b, struct slice text, const char *pr
 	size_t skip = strlen(prefix);
 	for (bool fenced = false; text.n;) {
 		struct slice line = guide_take_line(&text, &fenced);
-		if (starts(line, prefix))
+		if (slice_starts_with(line, prefix))
 			print_command(b, (struct slice){ line.s + skip, line.n - skip - slice_ends_with(line, "\n") }, s);
 	}
 }
@@ -130,7 +123,7 @@ static void print_command_lines(struct buf *b, struct slice text, const char *pr
 static void print_inline_commands(struct buf *b, struct slice text, const struct style *s)
 {
 	const char *end = text.s + text.n;
-	for (const char *open; (open = find(text, INLINE_COMMAND));) {
+	for (const char *open; (open = slice_find(text, INLINE_COMMAND));) {
 		const char *close = memchr(open + 1, '`', (size_t)(end - open - 1));
 		if (!close)
 			return;
@@ -141,14 +134,14 @@ static void print_inline_commands(struct buf *b, struct slice text, const struct
 
 static bool is_code(struct slice block)
 {
-	return starts(block, INDENT) || starts(block, "```");
+	return slice_starts_with(block, INDENT) || slice_starts_with(block, "```");
 }
 
 static struct block read_block(struct slice text, const struct style *s)
 {
 	struct block block = { .text = text };
 	if (is_code(text)) {
-		print_command_lines(&block.commands, text, starts(text, INDENT) ? INDENT : PROMPT, s);
+		print_command_lines(&block.commands, text, slice_starts_with(text, INDENT) ? INDENT : PROMPT, s);
 	} else {
 		print_inline_commands(&block.commands, text, s);
 		markdown_print(&block.whole, text, s, s->width);
@@ -175,7 +168,7 @@ static void add_prose(struct block *blocks, int n, int rows)
 	for (int turn = 0; turn < 3; turn++)
 		for (int i = 0; i < n; i++) {
 			bool has_commands = blocks[i].commands.n || (i + 1 < n && is_code(blocks[i + 1].text));
-			int its_turn = starts(blocks[i].text, "#") ? 2 : !has_commands;
+			int its_turn = slice_starts_with(blocks[i].text, "#") ? 2 : !has_commands;
 			if (its_turn != turn || !blocks[i].whole.n)
 				continue;
 			blocks[i].is_whole = true;

@@ -2,6 +2,7 @@
 #include "failure_screen.h"
 #include "list.h"
 #include "rows.h"
+#include "sorted_search.h"
 
 /* --- the order of rows --- */
 
@@ -36,15 +37,8 @@ static uint64_t next_log(struct dash *d, uint64_t from, int by)
 
 int64_t list_operation(const struct dash *d, uint64_t row)
 {
-	size_t lo = 0, hi = d->survey.ops_n;
-	while (lo < hi) {
-		size_t mid = lo + (hi - lo) / 2;
-		if (d->survey.ops[mid].call <= row)
-			lo = mid + 1;
-		else
-			hi = mid;
-	}
-	return (int64_t)lo - 1;
+	uint32_t last = row < UINT32_MAX ? (uint32_t)row : UINT32_MAX;
+	return (int64_t)COUNT_UP_TO(d->survey.ops, d->survey.ops_n, call, last) - 1;
 }
 
 static uint64_t next_operation(struct dash *d, uint64_t from, int by)

@@ -6,6 +6,7 @@
 #include "compare.h"
 #include "plot.h"
 #include "run_command.h"
+#include "sorted_search.h"
 
 enum {
 	WINDOW_MS = 1000,
@@ -17,21 +18,7 @@ enum {
 
 static size_t first_request_since(const struct plot *plot, int64_t t_ns)
 {
-	size_t low = 0, high = plot->requests_n;
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-		if (plot->requests[middle].sent_ns < t_ns)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
-}
-
-static int compare_times(const void *a, const void *b)
-{
-	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-	return (x > y) - (x < y);
+	return COUNT_BELOW(plot->requests, plot->requests_n, sent_ns, t_ns);
 }
 
 static int64_t end_ns_of(const struct plot *plot, const struct plot_request *r)
@@ -67,7 +54,7 @@ static void measure_requests(struct performance *p, const struct plot *plot)
 		if (wait.outcome == WAIT_SUCCESS)
 			latencies[p->successes++] = r->late_ns + wait.took_ns;
 	}
-	qsort(latencies, (size_t)p->successes, sizeof *latencies, compare_times);
+	qsort(latencies, (size_t)p->successes, sizeof *latencies, compare_int64);
 	p->median_ns = latencies[p->successes / 2];
 	p->p99_ns = latencies[(int64_t)p->successes * 99 / 100];
 	p->worst = bottleneck_find(p->node, p->nodes, waits, count);

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "sorted_search.h"
+
 void periods_done(struct periods *p)
 {
 	for (int i = 0; i < PERIOD_ROWS; i++)
@@ -76,13 +78,5 @@ void periods_see(struct periods *p, const struct period_inputs *now, const struc
 
 size_t periods_begun(const struct period_row *row, int64_t t_ns)
 {
-	size_t lo = 0, hi = row->n;
-	while (lo < hi) {
-		size_t mid = lo + (hi - lo) / 2;
-		if (row->period[mid].from_ns <= t_ns)
-			lo = mid + 1;
-		else
-			hi = mid;
-	}
-	return lo;
+	return COUNT_UP_TO(row->period, row->n, from_ns, t_ns);
 }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "body_text.h"
 #include "check_linear.h"
 #include "canon.h"
 #include "proto.h"
@@ -19,17 +20,12 @@ struct gathering {
 	size_t *of;    /* by the survey's operation: which of op[]; SIZE_MAX: none */
 };
 
-static bool is_object(struct slice s)
-{
-	return s.n && s.s[0] == '{' && json_valid(s, NULL);
-}
-
 static bool read_request(struct lin_op *op, struct slice body)
 {
 	static const struct { const char *type; int f; } types[] = {
 		{ "\"read\"", LIN_READ }, { "\"write\"", LIN_WRITE }, { "\"cas\"", LIN_CAS },
 	};
-	struct slice type = is_object(body) ? json_member(body, "type") : SLICE_NONE;
+	struct slice type = body_is_object(body) ? json_member(body, "type") : SLICE_NONE;
 	for (size_t i = 0; i < ARRAY_LEN(types); i++)
 		if (slice_is(type, types[i].type)) {
 			op->f = types[i].f;
@@ -49,7 +45,7 @@ enum outcome { DONE, NOT_DONE, PERHAPS };
 static enum outcome read_answer(struct lin_op *op, struct slice body)
 {
 	int64_t code;
-	if (!is_object(body))
+	if (!body_is_object(body))
 		return PERHAPS;
 	if (!slice_is(json_member(body, "type"), "\"error\"")) {
 		op->result = 1;

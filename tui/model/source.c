@@ -371,6 +371,16 @@ size_t source_evidence(const struct source *s, const uint64_t **out)
 	return s->evidence_n;
 }
 
+bool source_is_evidence(const struct source *s, uint64_t seq)
+{
+	const uint64_t *evidence;
+	size_t n = source_evidence(s, &evidence);
+	for (size_t i = 0; i < n; i++)
+		if (evidence[i] == seq)
+			return true;
+	return false;
+}
+
 const struct observed_failure *source_failure(const struct source *s)
 {
 	return &s->failure;

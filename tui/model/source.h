@@ -60,6 +60,7 @@ struct slice source_type(struct source *, uint16_t type);
 const char *source_meta(struct source *, const char *key);
 /* The events that the verdict rests on. */
 size_t source_evidence(const struct source *, const uint64_t **);
+bool source_is_evidence(const struct source *, uint64_t seq);
 /* What the pictures mark. Borrowed until source_refresh. */
 const struct observed_failure *source_failure(const struct source *);
 /* As verdict_text.h describes it; NULL until the run has ended. Borrowed until source_close. */

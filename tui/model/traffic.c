@@ -5,6 +5,7 @@
 
 #include "event_types.h"
 #include "shorten.h"
+#include "sorted_search.h"
 
 enum { FLIGHT_MAX_S = 60, FLIGHTS_MIN = 16 };
 #define TIMER_MAX_MS INT64_C(1000000000000)
@@ -60,15 +61,8 @@ void traffic_copy(struct cluster_traffic *to, const struct cluster_traffic *from
 
 static struct flight *find_flight(const struct cluster_traffic *t, uint64_t msg)
 {
-	size_t lo = 0, hi = t->flights;
-	while (lo < hi) {
-		size_t mid = lo + (hi - lo) / 2;
-		if (t->flight[mid].msg < msg)
-			lo = mid + 1;
-		else
-			hi = mid;
-	}
-	return lo < t->flights && t->flight[lo].msg == msg && !t->flight[lo].ended ? &t->flight[lo] : NULL;
+	size_t i = COUNT_BELOW(t->flight, t->flights, msg, msg);
+	return i < t->flights && t->flight[i].msg == msg && !t->flight[i].ended ? &t->flight[i] : NULL;
 }
 
 const struct flight *traffic_flight(const struct cluster_traffic *t, uint64_t msg)

@@ -3,6 +3,7 @@
 #ifndef DLAB_TRAFFIC_H
 #define DLAB_TRAFFIC_H
 
+#include "body_text.h"
 #include "field.h"
 #include "proto.h"
 #include "snapshot_index.h"
@@ -145,12 +146,6 @@ void traffic_index_done(struct traffic_index *);
 void traffic_index_add(struct traffic_index *, struct source *, const struct event *);
 /* After event seq; borrowed until the next call. Far ahead of the survey, the result is `partial`. */
 const struct cluster_traffic *traffic_at(struct traffic_index *, struct source *, uint64_t seq);
-
-/* --- reads message bodies from a run file, which may hold anything --- */
-static inline bool body_is_object(struct slice body)
-{
-	return body.n && body.s[0] == '{' && json_valid(body, NULL);
-}
 
 /* A non-negative integer member of a valid object; otherwise -1. */
 static inline int64_t body_number(struct slice body, const char *key)

@@ -19,19 +19,13 @@ struct log_row {
 	int first, last;     /* the positions of its lowest and highest index */
 };
 
-static int compare_indexes(const void *a, const void *b)
-{
-	double x = *(const double *)a, y = *(const double *)b;
-	return (x > y) - (x < y);
-}
-
 static void collect(struct indexes *all, const struct levels_layout *l)
 {
 	int found = 0;
 	for (const struct levels_block *b = l->block; b < l->block + l->blocks; b++)
 		if (!isnan(b->index))
 			all->value[found++] = b->index;
-	qsort(all->value, (size_t)found, sizeof *all->value, compare_indexes);
+	qsort(all->value, (size_t)found, sizeof *all->value, compare_double);
 	all->n = 0;
 	for (int i = 0; i < found; i++)
 		if (all->n == 0 || all->value[i] > all->value[all->n - 1])
@@ -43,7 +37,7 @@ static int position_of(const struct indexes *all, const struct levels_block *b)
 {
 	if (isnan(b->index))
 		return -1;
-	const double *found = bsearch(&b->index, all->value, (size_t)all->n, sizeof *all->value, compare_indexes);
+	const double *found = bsearch(&b->index, all->value, (size_t)all->n, sizeof *all->value, compare_double);
 	return (int)(found - all->value);
 }
 

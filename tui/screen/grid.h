@@ -27,6 +27,15 @@ struct rect {
 	int x, y, w, h;
 };
 
+/* Removes that many lines from the top, or as many as it has, and returns them. */
+static inline struct rect rect_take_top(struct rect *r, int lines)
+{
+	struct rect top = { r->x, r->y, r->w, lines < r->h ? lines : r->h };
+	r->y += top.h;
+	r->h -= top.h;
+	return top;
+}
+
 /* What a click at a place means. */
 enum spot_kind { SPOT_EVENT, SPOT_NODE, SPOT_TIME, SPOT_LAB, SPOT_KEY, SPOT_LINK, SPOT_ITEM };
 struct spot {

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "compare.h"
 #include "text.h"
 
 enum {
@@ -128,11 +129,6 @@ static bool of_nodes(const struct board_plan *p, const struct board_column *c)
 	return lane_is_node(p->l, lane_find(p->l, slice_of(c->name)));
 }
 
-static int larger(int a, int b)
-{
-	return a > b ? a : b;
-}
-
 static bool has_digit(const char *text)
 {
 	return strpbrk(text, "0123456789") != NULL;
@@ -142,11 +138,11 @@ static bool has_digit(const char *text)
  * `numbers_only`, cells without digits do not count. */
 static int column_width(const struct board_plan *p, int column, bool numbers_only)
 {
-	int w = larger(CELL_LEAST, (int)text_columns(slice_of(p->b->column[column].name)) + 1);
+	int w = int_max(CELL_LEAST, (int)text_columns(slice_of(p->b->column[column].name)) + 1);
 	for (int n = 0; n < p->b->nodes; n++) {
 		const char *text = board_cell(p->b, n, column)->text;
 		if (!numbers_only || has_digit(text))
-			w = larger(w, (int)text_columns(slice_of(text)) + 3);
+			w = int_max(w, (int)text_columns(slice_of(text)) + 3);
 	}
 	return w;
 }
@@ -169,7 +165,7 @@ static int subscript_width(const struct board_plan *p, int column)
 	for (int node = 0; node < p->b->nodes; node++) {
 		int n = plan_subscript(p, node, column, digits);
 		int beside = p->tall > 1 ? 0 : (int)text_columns(slice_of(board_cell(p->b, node, column)->text)) + 1;
-		w = n ? larger(w, beside + n + 3) : w;
+		w = n ? int_max(w, beside + n + 3) : w;
 	}
 	return w;
 }
@@ -201,12 +197,12 @@ static int cell_width(const struct board_plan *p, int group)
 	for (int i = 0; i < p->b->columns; i++) {
 		if (p->b->column[i].group != group)
 			continue;
-		with_subscript = larger(with_subscript, subscript_width(p, i));
-		most = larger(most, (int)text_columns(slice_of(p->b->column[i].name)));
+		with_subscript = int_max(with_subscript, subscript_width(p, i));
+		most = int_max(most, (int)text_columns(slice_of(p->b->column[i].name)));
 		for (int n = 0; n < p->b->nodes; n++)
-			most = larger(most, (int)text_columns(slice_of(board_cell(p->b, n, i)->text)));
+			most = int_max(most, (int)text_columns(slice_of(board_cell(p->b, n, i)->text)));
 	}
-	most = larger(most + 3 + (most < 3), with_subscript);
+	most = int_max(most + 3 + (most < 3), with_subscript);
 	return p->style.large && most < CELL_LARGE ? CELL_LARGE : most;
 }
 
@@ -252,7 +248,7 @@ static int width_of(const struct board_plan *p, const struct column_choice *c)
 	for (int i = 0; i < p->b->columns; i++) {
 		if (!c->in[i])
 			continue;
-		w += p->b->column[i].group == group ? c->w[i] : gap_after(group) + larger(c->w[i], c->heading_w[i]);
+		w += p->b->column[i].group == group ? c->w[i] : gap_after(group) + int_max(c->w[i], c->heading_w[i]);
 		group = p->b->column[i].group;
 	}
 	return w;
@@ -296,8 +292,8 @@ static int lost_width(const struct board_plan *p)
 	int w = 0;
 	for (int n = 0; n < p->b->nodes; n++)
 		if (*p->b->row[n].lost)
-			w = larger(w, plan_lost(p, n, p->b->columns - 1, text) + 1 + 2 * p->b->row[n].lost_settled);
-	return w > LOST_NAMED_W ? LOST_NAMED_W : w && !p->style.fill ? larger(w, LOST_W) : w;
+			w = int_max(w, plan_lost(p, n, p->b->columns - 1, text) + 1 + 2 * p->b->row[n].lost_settled);
+	return w > LOST_NAMED_W ? LOST_NAMED_W : w && !p->style.fill ? int_max(w, LOST_W) : w;
 }
 
 static bool is_current_term(const struct board *b, int column)
@@ -314,7 +310,7 @@ static void drop_old_votes(const struct board_plan *p, struct column_choice *c, 
 	for (int i = p->b->columns - 1, used = 0; i >= 0; i--)
 		if (p->b->group[p->b->column[i].group].votes) {
 			c->in[i] = used == 0 || used + c->heading_w[i] <= room / 3 || (p->style.live && is_current_term(p->b, i));
-			c->w[i] = larger(c->w[i], c->heading_w[i]);
+			c->w[i] = int_max(c->w[i], c->heading_w[i]);
 			used += c->heading_w[i];
 		}
 }
@@ -333,8 +329,8 @@ static void choose_widths(const struct board_plan *p, struct column_choice *c, i
 		c->heading_w[i] = heading_width(p, i);
 		c->w[i] = padded[p->b->column[i].group];
 		if (!p->b->group[p->b->column[i].group].votes || votes_w <= room / 3)
-			c->w[i] = larger(c->w[i], c->heading_w[i]);
-		least[i] = larger(column_width(p, i, false), subscript_width(p, i));
+			c->w[i] = int_max(c->w[i], c->heading_w[i]);
+		least[i] = int_max(column_width(p, i, false), subscript_width(p, i));
 	}
 	if (p->style.fill && p->style.first < 0)
 		drop_old_votes(p, c, room);
@@ -348,12 +344,12 @@ static void choose_widths(const struct board_plan *p, struct column_choice *c, i
 		if (of_nodes(p, &p->b->column[i]))
 			least[i] = column_width(p, i, true);
 		else if (least[i] > CELL_MOST)
-			least[i] = larger(CELL_MOST, column_width(p, i, true));
+			least[i] = int_max(CELL_MOST, column_width(p, i, true));
 	narrow(p, c, least, room);
 	bool too_wide = width_of(p, c) > room;
 	for (int i = 0; i < p->b->columns && too_wide; i++)
 		if (!of_nodes(p, &p->b->column[i]) && c->w[i] >= column_width(p, i, false))
-			c->w[i] = larger(c->w[i], subscript_width(p, i));
+			c->w[i] = int_max(c->w[i], subscript_width(p, i));
 }
 
 void plan_rank(const struct board_plan *p, int rank[BOARD_COLUMNS])
@@ -378,7 +374,7 @@ static void widen(const struct board_plan *p, struct column_choice *c, int room)
 		struct column_choice wider = *c;
 		for (int i = 0; i < p->b->columns; i++)
 			if (!p->b->group[p->b->column[i].group].votes)
-				wider.w[i] = larger(wider.w[i], w);
+				wider.w[i] = int_max(wider.w[i], w);
 		if (width_of(p, &wider) > room)
 			return;
 		*c = wider;
@@ -401,7 +397,7 @@ static void place_columns(struct board_plan *p, const struct column_choice *c)
 		p->column[p->columns] = i;
 		p->named[p->columns] = first || !narrow_group[group];
 		p->x[p->columns] = x;
-		p->w[p->columns] = first ? larger(c->w[i], c->heading_w[i]) : c->w[i];
+		p->w[p->columns] = first ? int_max(c->w[i], c->heading_w[i]) : c->w[i];
 		x += p->w[p->columns++];
 	}
 }

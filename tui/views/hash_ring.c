@@ -2,6 +2,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "network.h"
 #include "overflow.h"
 #include "text.h"
@@ -30,13 +31,6 @@ static int by_degrees(const void *a, const void *b)
 	if (x->degrees != y->degrees)
 		return x->degrees < y->degrees ? -1 : 1;
 	return x->token != y->token ? x->token - y->token : strcmp(x->name, y->name);
-}
-
-/* A token is named after its node: "n2" or "n2/7". */
-static bool is_token_of(const char *name, const char *node)
-{
-	size_t n = strlen(node);
-	return strncmp(name, node, n) == 0 && (!name[n] || name[n] == '/');
 }
 
 /* A cleared cell keeps the time of its last change. */
@@ -71,7 +65,7 @@ static void read_column(struct hash_ring *ring, const struct cluster_state *s, i
 	}
 	if (!best)
 		return;
-	item.token = !vacated && is_token_of(item.name, lane_name(s->lanes, item.node));
+	item.token = !vacated && path_is_within(item.name, lane_name(s->lanes, item.node));
 	item.former_node = item.token || vacated ? -1 : former_holder(s, column, item.node);
 	ring->tokens += item.token;
 	ring->item[ring->items++] = item;

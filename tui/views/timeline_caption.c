@@ -16,21 +16,11 @@ bool mark_is_momentary(const struct mark *m)
 	return m->kind == EVENT_FAULT && fault_is_momentary(m->fault);
 }
 
-static bool is_evidence(const struct dash *d, uint64_t seq)
-{
-	const uint64_t *evidence;
-	size_t n = source_evidence(d->source, &evidence);
-	for (size_t i = 0; i < n; i++)
-		if (evidence[i] == seq)
-			return true;
-	return false;
-}
-
 /* The selected event, or else evidence in the cursor's column. */
 static const struct event *event_to_name(struct dash *d, int64_t from_ns, int64_t to_ns)
 {
 	const uint64_t *evidence;
-	size_t n = is_evidence(d, d->at) ? 0 : source_evidence(d->source, &evidence);
+	size_t n = source_is_evidence(d->source, d->at) ? 0 : source_evidence(d->source, &evidence);
 	for (size_t i = 0; i < n; i++) {
 		const struct event *e = source_at(d->source, evidence[i]);
 		if (e && e->t_ns >= from_ns && e->t_ns <= to_ns)
@@ -125,7 +115,7 @@ void timeline_caption(struct dash *d, struct grid *g, struct rect r, int x, int6
 	};
 	const struct event *e = event_to_name(d, from_ns, to_ns);
 	buf_printf(&line[0].text, "%.3f s", (double)(e ? e->t_ns : d->t_ns) / (double)NS_PER_S);
-	if (e && is_evidence(d, e->seq))
+	if (e && source_is_evidence(d->source, e->seq))
 		line[0].look = LOOK_RED | LOOK_STRONG;
 	if (e)
 		print_event(&line[0].text, d, e);

@@ -12,18 +12,10 @@
 enum { NODE_COUNT_W = 22, TITLE_FROM_H = 20, ROOMY_H = 28 };
 enum { REQUESTS_FROM_H = 20, DRAWING_H = 15 };
 
-static struct rect take_top(struct rect *r, int lines)
-{
-	struct rect top = { r->x, r->y, r->w, lines < r->h ? lines : r->h };
-	r->y += top.h;
-	r->h -= top.h;
-	return top;
-}
-
 static void draw_graph(const struct cluster_state *s, struct rect r)
 {
 	struct omitted o = { 0 };
-	struct rect title = take_top(&r, 1), clip = grid_clip(s->g, r);
+	struct rect title = rect_take_top(&r, 1), clip = grid_clip(s->g, r);
 	network_draw_graph(s, r, &o);
 	s->g->clip = clip;
 	bool partial = o.nodes || o.links || o.messages || o.labels || o.details;
@@ -69,9 +61,9 @@ static void view_chart(struct dash *d, struct grid *g, struct rect r, enum clust
 		r.h -= lines;
 		draw_client_requests(&s, (struct rect){ r.x - 2, r.y + r.h, r.w + 3, lines });
 	}
-	struct rect nodes = take_top(&r, !table || !table->node_rows || chart_table_lines(&s, table) > r.h);
+	struct rect nodes = rect_take_top(&r, !table || !table->node_rows || chart_table_lines(&s, table) > r.h);
 	if (!nodes.h && r.h >= ROOMY_H)
-		take_top(&r, 1);
+		rect_take_top(&r, 1);
 	size_t first_spot = g->spots_n;
 	if (table)
 		chart_table_draw(&s, table, &v->picture->table[which], r);
@@ -91,7 +83,7 @@ static struct rect below_title(struct dash *d, struct grid *g, struct rect r)
 	const char *title = lab_mechanism(lab_of_run(slice_of(source_meta(d->source, STORE_LAB)),
 		slice_of(source_meta(d->source, STORE_OPTIONS))));
 	if (title && !d->narration.title && r.h >= TITLE_FROM_H) {
-		struct rect lines = take_top(&r, 2);
+		struct rect lines = rect_take_top(&r, 2);
 		chart_long_title(g, (struct rect){ lines.x + 1, lines.y, lines.w - 2, lines.h }, title, "", 1);
 	}
 	return r;

@@ -29,16 +29,6 @@ static void start_rows(struct dash *d, struct rows *rows, const struct style *st
 	memcpy(rows->node, m.node, sizeof rows->node);
 }
 
-static bool is_evidence(struct dash *d, uint64_t seq)
-{
-	const uint64_t *evidence;
-	size_t n = source_evidence(d->source, &evidence);
-	for (size_t i = 0; i < n; i++)
-		if (evidence[i] == seq)
-			return true;
-	return false;
-}
-
 /* How an event stands to the chosen one, by their vector clocks. */
 enum relation { CONCURRENT, BEFORE, AFTER, UNKNOWN_RELATION };
 
@@ -148,7 +138,7 @@ static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct list
 			continue;
 		text.n = 0;
 		rows.repeats = flow_fold_count(d, e->seq);
-		rows_print(&text, &rows, e, is_evidence(d, e->seq));
+		rows_print(&text, &rows, e, source_is_evidence(d->source, e->seq));
 		text.n -= text.n > 0;
 		grid_styled(g, r.x + 1, r.y + 1 + i, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));
 		before = w->row[i];

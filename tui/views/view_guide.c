@@ -4,17 +4,8 @@
 #include "dash.h"
 #include "guide_keys.h"
 #include "overflow.h"
+#include "slice_split.h"
 #include "text.h"
-
-/* Removes the first line from a text, and returns it without its newline. */
-static struct slice next_line(struct slice *text)
-{
-	const char *end = memchr(text->s, '\n', text->n);
-	struct slice line = { text->s, end ? (size_t)(end - text->s) : text->n };
-	size_t n = line.n + (end != NULL);
-	*text = (struct slice){ text->s + n, text->n - n };
-	return line;
-}
 
 /* Scrolls to the heading "Part 2, log: one log", if the guide has one. */
 static void go_to_part(struct dash *d)
@@ -22,7 +13,7 @@ static void go_to_part(struct dash *d)
 	char *name = xasprintf(", %s: ", d->guide_part);
 	struct slice rest = buf_as_slice(&d->guide);
 	for (int line = 0; rest.n; line++) {
-		struct slice text = next_line(&rest);
+		struct slice text = slice_take_line(&rest);
 		if (memmem(text.s, text.n, "Part ", 5) && memmem(text.s, text.n, name, strlen(name))) {
 			d->scroll = line;
 			break;
@@ -73,10 +64,10 @@ void view_guide(struct dash *d, struct grid *g, struct rect r)
 		d->guide_match = -1; /* the reader has scrolled away, so the next search starts here */
 	struct slice rest = buf_as_slice(&d->guide);
 	for (int line = 0; rest.n && line < d->scroll; line++)
-		next_line(&rest);
+		slice_take_line(&rest);
 	struct slice visible = rest;
 	for (int y = r.y; rest.n && y < r.y + r.h; y++) {
-		struct slice line = next_line(&rest);
+		struct slice line = slice_take_line(&rest);
 		grid_styled(g, r.x + 2, y, r.w - 4, LOOK_PLAIN, line);
 		if (guide_line_is_fold(line))
 			grid_spot(g, (struct spot){ .r = { r.x + 2, y, r.w - 4, 1 }, .kind = SPOT_KEY, .value = 'f' });

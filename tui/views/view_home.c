@@ -1,6 +1,7 @@
 /* view_home.c - the home screen's layout: progress and the roadmap on top, and three panels below. */
 #include "view_home.h"
 
+#include "compare.h"
 #include "course_view.h"
 #include "dash.h"
 
@@ -11,20 +12,6 @@ enum {
 	PANELS_ROOMY_H = 12, /* with this much left, blank lines separate the parts */
 	SELECTED_LEAST_H = 2, NEXT_LEAST_H = 2, FAILURE_LEAST_H = 3
 };
-
-static int min(int a, int b)
-{
-	return a < b ? a : b;
-}
-
-/* Removes lines from the top of `r`, and returns them. */
-static struct rect take_top(struct rect *r, int lines)
-{
-	struct rect top = { r->x, r->y, r->w, min(lines, r->h) };
-	r->y += top.h;
-	r->h -= top.h;
-	return top;
-}
 
 static struct rect take_left(struct rect *r, int columns)
 {
@@ -40,7 +27,7 @@ static void share_lines(const struct home *h, int w, int lines, int *next, int *
 	int next_most = home_panel_height(h, HOME_NEXT, w);
 	int failure_most = h->failure.lab ? home_panel_height(h, HOME_FAILURE, w) : 0;
 	*next = NEXT_LEAST_H;
-	*failure = min(FAILURE_LEAST_H, failure_most);
+	*failure = int_min(FAILURE_LEAST_H, failure_most);
 	while (*next + *failure < lines && (*next < next_most || *failure < failure_most))
 		if (*failure < failure_most && (*failure <= *next || *next >= next_most))
 			++*failure;
@@ -57,16 +44,16 @@ static void draw_panels(const struct home *h, struct grid *g, struct rect r)
 	} else if (r.w + 2 >= TWO_PANELS_W && h->failure.lab) {
 		int w = (r.w - GAP) * 9 / 20, next = home_panel_height(h, HOME_NEXT, w);
 		int failure = home_panel_height(h, HOME_FAILURE, r.w - GAP - w);
-		struct rect both = take_top(&r, min(next > failure ? next : failure, r.h - r.h / 3));
+		struct rect both = rect_take_top(&r, int_min(next > failure ? next : failure, r.h - r.h / 3));
 		home_draw_panel(h, HOME_NEXT, g, take_left(&both, w));
 		home_draw_panel(h, HOME_FAILURE, g, both);
-		take_top(&r, r.h > SELECTED_LEAST_H + 1);
+		rect_take_top(&r, r.h > SELECTED_LEAST_H + 1);
 	} else {
 		int next, failure, selected = r.h / 4 > SELECTED_LEAST_H ? r.h / 4 : SELECTED_LEAST_H;
 		share_lines(h, r.w, r.h - selected, &next, &failure);
-		home_draw_panel(h, HOME_NEXT, g, take_top(&r, next));
-		home_draw_panel(h, HOME_FAILURE, g, take_top(&r, failure));
-		take_top(&r, r.h > selected + 1);
+		home_draw_panel(h, HOME_NEXT, g, rect_take_top(&r, next));
+		home_draw_panel(h, HOME_FAILURE, g, rect_take_top(&r, failure));
+		rect_take_top(&r, r.h > selected + 1);
 	}
 	home_draw_panel(h, HOME_SELECTED, g, r);
 }
@@ -81,9 +68,9 @@ void view_home(struct dash *d, struct grid *g, struct rect r)
 	d->stages_are_lines = !columns && !course_followed();
 	int roadmap = columns ? home_columns_height(h) : home_table_height(h, r.w);
 	int blank = r.h - 1 - roadmap >= PANELS_ROOMY_H + 2;
-	home_draw_progress(h, g, take_top(&r, 1));
-	take_top(&r, blank);
-	(columns ? home_draw_columns : home_draw_table)(h, g, take_top(&r, min(roadmap, r.h - PANELS_LEAST_H)));
-	take_top(&r, blank);
+	home_draw_progress(h, g, rect_take_top(&r, 1));
+	rect_take_top(&r, blank);
+	(columns ? home_draw_columns : home_draw_table)(h, g, rect_take_top(&r, int_min(roadmap, r.h - PANELS_LEAST_H)));
+	rect_take_top(&r, blank);
 	draw_panels(h, g, r);
 }

@@ -22,12 +22,7 @@ static bool proves(struct dash *d, const struct operation *op)
 		return true;
 	if (d->points.state == POINTS_CONFLICT && d->points.conflict[op - d->survey.ops])
 		return true;
-	const uint64_t *evidence;
-	size_t n = source_evidence(d->source, &evidence);
-	for (size_t i = 0; i < n; i++)
-		if (evidence[i] == op->call || (op->reply && evidence[i] == op->reply))
-			return true;
-	return false;
+	return source_is_evidence(d->source, op->call) || (op->reply && source_is_evidence(d->source, op->reply));
 }
 
 /* The stretch of time of the operations on the screen. */

@@ -8,8 +8,10 @@
 #include "arguments.h"
 #include "catalogue.h"
 #include "course_view.h"
+#include "file_list.h"
 #include "live_workloads.h"
 #include "server_lab.h"
+#include "skip.h"
 #include "workload_labs.h"
 #include "workspace.h"
 
@@ -44,6 +46,13 @@ int cmd_number(const struct command *c, const char *option, const char *value, i
 		return 0;
 	cmd_usage(c, "--%s takes a whole number from %lld to %lld, not \"%s\"", option, (long long)lo, (long long)hi, value);
 	return -1;
+}
+
+int cmd_skip_set(const struct command *c, const char *value, struct skip_set *set)
+{
+	struct err e = { "" };
+	skip_done(set);
+	return skip_parse(set, slice_of(value), &e) == 0 ? 0 : cmd_usage(c, "--skip: %s", e.text);
 }
 
 const struct command *cmd_find(const char *name)
@@ -226,11 +235,7 @@ static bool is_usable(const struct lab *lab)
 
 static bool needs_learners_node(const struct command *c)
 {
-	static const char *const names[] = { "next", "watch", "solution", "compare", "reset" };
-	for (size_t i = 0; i < ARRAY_LEN(names); i++)
-		if (strcmp(c->name, names[i]) == 0)
-			return true;
-	return false;
+	return word_in(c->name, "next watch solution compare reset");
 }
 
 bool cmd_refuse_container_file(const struct command *c, const char *word)

@@ -76,6 +76,9 @@ int cmd_on_screen(const struct command *, const char *how, int argc, char **argv
 
 /* A number of the given range, or -1 after printing "dlab test: --seeds takes a whole number from 1 to ..." . */
 int cmd_number(const struct command *, const char *option, const char *value, int64_t lo, int64_t hi, int64_t *out);
+/* Replaces the set with the value of --skip. Returns 0, or EXIT_USAGE after printing. */
+struct skip_set;
+int cmd_skip_set(const struct command *, const char *value, struct skip_set *);
 /* Prints "dlab NAME: text" and a hint at help to stderr; returns EXIT_USAGE. */
 int cmd_usage(const struct command *, const char *fmt, ...) PRINTF_LIKE(2, 3);
 /* Prints "dlab: text" to stderr; returns EXIT_WORLD. */

@@ -12,6 +12,7 @@
 #include "debugger_choice.h"
 #include "determinism.h"
 #include "explanation.h"
+#include "export.h"
 #include "files.h"
 #include "jobs.h"
 #include "live_report.h"
@@ -32,18 +33,13 @@
 
 extern const struct command cmd_replay;
 
-enum { WORDS_MAX = 32, ROWS_AROUND = 20, ROWS_EVIDENCE = 40, WIDTH_MIN = 40, WIDTH_MAX = 1000, EVENTS_MAX = 1 << 30 };
+enum { ROWS_AROUND = 20, ROWS_EVIDENCE = 40, WIDTH_MIN = 40, WIDTH_MAX = 1000, EVENTS_MAX = 1 << 30 };
 enum { STEPS_AROUND = 6, STEPS_PIPE_COLUMNS = 100 };
 enum { ROWS_BESIDE_STEPS = 6 }; /* two each of headings, commands and prompts */
 
-struct words {
-	const char *word[WORDS_MAX]; /* borrowed from argv */
-	int n;
-};
-
 struct options {
 	double from_s, to_s;
-	struct words nodes, types, not_types;
+	struct export_words nodes, types, not_types;
 	int64_t around, rows, width;
 	bool evidence, all, raw, json, again, story, steps;
 };
@@ -69,10 +65,10 @@ enum { SHOWN = 1, MARKED = 2 };
 
 /* --- options --- */
 
-static int take_word(const struct cmd_option *o, struct words *w, const char *value)
+static int take_word(const struct cmd_option *o, struct export_words *w, const char *value)
 {
-	if (w->n == WORDS_MAX)
-		return cmd_usage(&cmd_replay, "--%s can be given %d times at most", o->name, WORDS_MAX);
+	if (w->n == EXPORT_WORDS_MAX)
+		return cmd_usage(&cmd_replay, "--%s can be given %d times at most", o->name, EXPORT_WORDS_MAX);
 	w->word[w->n++] = value;
 	return 0;
 }
@@ -104,14 +100,6 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 
 /* --- which events --- */
 
-static bool word_among(const struct words *w, struct slice s)
-{
-	for (int i = 0; i < w->n; i++)
-		if (slice_is(s, w->word[i]))
-			return true;
-	return false;
-}
-
 static bool lane_wanted(const struct replay *r, const struct event *e)
 {
 	if (r->o->nodes.n == 0 || (e->src < 0 && e->dst < 0))
@@ -125,10 +113,10 @@ static bool type_wanted(const struct replay *r, const struct event *e)
 {
 	const struct options *o = r->o;
 	struct slice type = e->msg ? trace_type_name(r->run.trace, e->type) : slice_of(event_kind_name(e->kind));
-	if (word_among(&o->not_types, type))
+	if (export_words_have(&o->not_types, type))
 		return false;
 	bool frame = e->kind == EVENT_FAULT || e->kind == EVENT_NOTE || e->kind == EVENT_VERDICT || e->kind == EVENT_EXIT;
-	return o->types.n == 0 || frame || word_among(&o->types, type);
+	return o->types.n == 0 || frame || export_words_have(&o->types, type);
 }
 
 /* Who asks for a kind by name wants to see what mostly has no row; but not a state without news. */
@@ -136,7 +124,7 @@ static bool asked_for(const struct replay *r, const struct event *e)
 {
 	if (r->rows.servers && e->kind != EVENT_SEND && rows_is_between_nodes(&r->run.lanes, e))
 		return r->o->types.n > 0;
-	return !e->msg && e->kind != EVENT_STATE && word_among(&r->o->types, slice_of(event_kind_name(e->kind)));
+	return !e->msg && e->kind != EVENT_STATE && export_words_have(&r->o->types, slice_of(event_kind_name(e->kind)));
 }
 
 static bool passes_filters(const struct replay *r, const struct event *e)

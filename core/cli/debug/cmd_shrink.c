@@ -46,7 +46,7 @@ struct shrinking {
 	int64_t began_ns, budget_s;
 	char *small_path;      /* owned */
 	struct buf list;       /* what remains, one a line */
-	size_t faults, ops;    /* in the list */
+	size_t ops;            /* in the list */
 	struct turns turns;    /* of the last run that failed */
 };
 
@@ -164,7 +164,6 @@ static bool progress(void *ctx, const struct shrink *k)
 struct remaining {
 	struct shrinking *s;
 	const struct trace *trace;
-	const struct history *history;
 	bool link_fault; /* one is on: a heal is worth a line */
 };
 
@@ -183,7 +182,6 @@ static void list_machine_event(struct remaining *r, const struct event *e)
 	if (e->src >= 0)
 		buf_printf(&line, "%s ", lane_name(trace_lanes(r->trace), e->src));
 	text_add(&line, e->text, 2 * LINE_COLUMNS, rows_ascii());
-	r->s->faults += is_cause;
 	buf_printf(&r->s->list, "  %s%s%s\n", is_cause ? r->s->style.yellow : r->s->style.dim, buf_cstr(&line),
 		r->s->style.off);
 	buf_done(&line);
@@ -214,7 +212,6 @@ static void list_event(struct remaining *r, const struct event *e)
 		text_add(&line, e->text, LINE_COLUMNS, rows_ascii());
 	if (e->kind == EVENT_FAULT && !releases)
 		r->link_fault = !undoes || (e->arg == FAULT_UNCUT && r->link_fault);
-	r->s->faults += !undoes;
 	buf_printf(&r->s->list, "  %s%s%s\n", undoes ? r->s->style.dim : r->s->style.yellow, buf_cstr(&line), r->s->style.off);
 	buf_done(&line);
 }
@@ -257,7 +254,7 @@ static bool is_fault(const struct event *e)
 /* The faults up to the failure and the workload's operations, merged by their places in the trace. */
 static void list_remaining(void *ctx, const struct trace *t, const struct history *h)
 {
-	struct remaining r = { .s = ctx, .trace = t, .history = h };
+	struct remaining r = { .s = ctx, .trace = t };
 	size_t i = 0, n = history_count(h);
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++)
 		r.s->scripted += trace_at(t, seq)->kind == EVENT_CALL &&

@@ -54,13 +54,6 @@ static int take_duration(const char *value, int64_t *ms)
 	return 0;
 }
 
-static int take_skip(struct options *x, const char *value)
-{
-	struct err e;
-	skip_done(&x->skip);
-	return skip_parse(&x->skip, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_explore, "--skip: %s", e.text);
-}
-
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
@@ -69,7 +62,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "for") == 0)
 		return take_duration(value, &x->limit_ms);
 	if (strcmp(o->name, "skip") == 0)
-		return take_skip(x, value);
+		return cmd_skip_set(&cmd_explore, value, &x->skip);
 	return 0;
 }
 

@@ -53,13 +53,6 @@ struct options {
 	struct scenario_set scenarios;
 };
 
-static int take_skip(struct options *x, const char *value)
-{
-	struct err e;
-	skip_done(&x->skip);
-	return skip_parse(&x->skip, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_test, "--skip: %s", e.text);
-}
-
 static int take_test(struct options *x, const char *value)
 {
 	if (x->words_n == WORDS_MAX)
@@ -91,7 +84,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "diagnose") == 0)
 		return take_diagnose(x, value);
 	if (strcmp(o->name, "skip") == 0)
-		return take_skip(x, value);
+		return cmd_skip_set(&cmd_test, value, &x->skip);
 	x->seed_given |= strcmp(o->name, "seed") == 0;
 	x->seeds_given |= strcmp(o->name, "seeds") == 0;
 	return 0;

@@ -151,13 +151,6 @@ static int take_nodes(struct reading *r, const struct cmd_option *o, const char 
 	return 0;
 }
 
-static int take_skip(struct maelstrom_command *c, const char *value)
-{
-	struct err e = { "" };
-	skip_done(&c->skip);
-	return skip_parse(&c->skip, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_maelstrom, "--skip: %s", e.text);
-}
-
 static int take_fabric(struct maelstrom_command *c, const char *value)
 {
 	c->fabric = value;
@@ -181,7 +174,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	else if (is(o, "fabric"))
 		return take_fabric(c, value);
 	else if (is(o, "skip"))
-		return take_skip(c, value);
+		return cmd_skip_set(&cmd_maelstrom, value, &c->skip);
 	else if (is(o, "seed"))
 		return cmd_number(&cmd_maelstrom, o->name, value, 0, INT64_MAX / 2, &c->seed);
 	else if (is(o, "test-count"))

@@ -21,14 +21,6 @@ struct unpacking {
 	struct unpack_budget *budget;
 };
 
-static bool has(const char *folder, const char *name)
-{
-	char *path = xasprintf("%s/%s", folder, name);
-	bool there = file_exists(path);
-	free(path);
-	return there;
-}
-
 /* --- what comes along --- */
 
 /* A zip's names are in code page 437 unless they are UTF-8 (PKWARE's APPNOTE.TXT, appendix D). */
@@ -118,7 +110,8 @@ static int take(struct unpacking *u, struct arena *a, struct archive_entry *entr
 	if (!path || is_skipped(u->budget, path))
 		return path ? 0 : -1;
 	bool folder = u->lib->archive_entry_filetype(entry) == AE_IFDIR || !*path_name(path);
-	if (u->skip && folder && *path && has(name, "grades.db") && has(name, "desk")) /* our own output */
+	if (u->skip && folder && *path && file_exists_in(name, "grades.db") &&
+			file_exists_in(name, "desk")) /* our own output */
 		return 0;
 	if (u->skip && u->lib->archive_read_disk_can_descend(u->from))
 		u->lib->archive_read_disk_descend(u->from);
@@ -215,12 +208,12 @@ struct file_list submission_peek(struct arena *a, const char *archive)
 
 bool submission_is_bare(const char *folder)
 {
-	return has(folder, "HEAD") && has(folder, "objects") && has(folder, "refs");
+	return file_exists_in(folder, "HEAD") && file_exists_in(folder, "objects") && file_exists_in(folder, "refs");
 }
 
 bool submission_is_one(const char *folder)
 {
-	return has(folder, "dlab.json") || submission_is_bare(folder);
+	return file_exists_in(folder, "dlab.json") || submission_is_bare(folder);
 }
 
 char *submission_name(const char *path)

@@ -34,5 +34,5 @@ struct lateness assignment_lateness(const json_t *rubric, const char *who, const
 {
 	const json_t *late = json_get(json_get(json_get(rubric, "lateness"), who), name);
 	return (struct lateness){ .kept = late ? json_number_value(json_get(late, "kept")) : 1,
-		.summary = json_get_string(late, "summary", ""), .calculation = json_get_string(late, "calculation", "") };
+		.calculation = json_get_string(late, "calculation", "") };
 }

@@ -26,7 +26,6 @@ bool assignment_hides(const json_t *rubric, const char *name, const char *test);
 
 struct lateness {
 	double kept;             /* the share of the earned points that remains */
-	const char *summary;     /* a few words for the instructor; "" if the work was on time */
 	const char *calculation; /* sentences for the student; "" if the assignment has no due date */
 };
 

@@ -46,11 +46,6 @@ static size_t comment_end(struct slice s, size_t at)
 	return end ? (size_t)(end - s.s) + (block ? 2 : 1) : s.n;
 }
 
-static bool is_word(char c)
-{
-	return isalnum((unsigned char)c) || c == '_';
-}
-
 /* The next word from *at on; 0 at the end. */
 static uint32_t next_word(struct slice s, size_t *at)
 {
@@ -67,8 +62,8 @@ static uint32_t next_word(struct slice s, size_t *at)
 		} else if (c == '"' || c == '\'' || c == '`') {
 			*at = string_end(s, *at);
 			return '"';
-		} else if (is_word(c)) {
-			while (*at < s.n && is_word(s.s[*at]))
+		} else if (is_word_char(c)) {
+			while (*at < s.n && is_word_char(s.s[*at]))
 				++*at;
 			return isdigit((unsigned char)c) ? '0' : meaning((struct slice){ s.s + from, *at - from });
 		} else {

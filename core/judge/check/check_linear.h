@@ -73,7 +73,5 @@ struct lin_report {
 
 struct lin_report lin_check(struct arena *, const struct lin_model *, const struct lin_op *, size_t n,
 	const struct lin_options *);
-/* A few lines for people, no longer than about 40 steps. */
-void lin_print(struct buf *, const struct lin_op *, const struct lin_report *);
 
 #endif

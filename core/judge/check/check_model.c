@@ -25,34 +25,6 @@ static void show_words(struct buf *b, const int64_t *w, size_t n)
 	buf_char(b, ']');
 }
 
-static void show_row(struct buf *b, struct lin_state s)
-{
-	show_words(b, s.w, s.n);
-}
-
-static void show_one(struct buf *b, struct lin_state s)
-{
-	show_value(b, s.w[0]);
-}
-
-static void show_pairs(struct buf *b, struct lin_state s)
-{
-	buf_char(b, '{');
-	for (size_t i = 0; i < s.n; i += 2) {
-		buf_printf(b, "%s%lld: ", i ? ", " : "", (long long)s.w[i]);
-		show_value(b, s.w[i + 1]);
-	}
-	buf_char(b, '}');
-}
-
-static void show_holder(struct buf *b, struct lin_state s)
-{
-	if (s.w[0] == LIN_NIL)
-		buf_str(b, "free");
-	else
-		buf_printf(b, "held by client %lld", (long long)s.w[0]);
-}
-
 static void show_outcome(struct buf *b, const struct lin_op *op)
 {
 	buf_str(b, lin_is_maybe(op) ? " (outcome unknown)" : op->result ? " ok" : " refused");
@@ -274,37 +246,37 @@ static const int64_t nil = LIN_NIL, zero = 0;
 
 const struct lin_model lin_register = {
 	.name = "register", .start = { &nil, 1 }, .step = register_step, .pure = register_pure, .blind = register_blind,
-	.repeats = true, .show_state = show_one, .show_op = show_op,
+	.repeats = true, .show_op = show_op,
 };
 
 const struct lin_model lin_cas_register = {
 	.name = "compare-and-set register", .start = { &nil, 1 }, .step = register_step, .pure = register_pure,
 		.blind = register_blind,
-	.repeats = true, .show_state = show_one, .show_op = show_op,
+	.repeats = true, .show_op = show_op,
 };
 
 const struct lin_model lin_map = {
 	.name = "map", .part = &lin_cas_register, .start = { NULL, 0 }, .step = map_step, .pure = register_pure,
 		.repeats = true,
-	.show_state = show_pairs, .show_op = show_map_op,
+	.show_op = show_map_op,
 };
 
 const struct lin_model lin_list = {
 	.name = "list", .start = { NULL, 0 }, .step = list_step, .pure = list_pure, .about = list_about,
-	.show_state = show_row, .show_op = show_list_op,
+	.show_op = show_list_op,
 };
 
 const struct lin_model lin_lock = {
 	.name = "lock", .start = { &nil, 1 }, .step = lock_step, .pure = lock_pure, .repeats = true, .by_client = true,
-	.show_state = show_holder, .show_op = show_op,
+	.show_op = show_op,
 };
 
 const struct lin_model lin_queue = {
 	.name = "queue", .start = { NULL, 0 }, .step = queue_step, .pure = queue_pure, .about = queue_about,
-	.show_state = show_row, .show_op = show_op,
+	.show_op = show_op,
 };
 
 const struct lin_model lin_counter = {
 	.name = "counter", .start = { &zero, 1 }, .step = counter_step, .pure = list_pure,
-	.show_state = show_one, .show_op = show_counter_op,
+	.show_op = show_counter_op,
 };

@@ -61,7 +61,7 @@ struct lin_model {
 	bool repeats;
 	bool (*about)(const struct lin_op *, int64_t *value);
 	bool by_client; /* a step looks at the client */
-	void (*show_state)(struct buf *, struct lin_state);
+	void (*show_state)(struct buf *, struct lin_state); /* no verdict shows a state, so it can be NULL */
 	void (*show_op)(struct buf *, const struct lin_op *);
 };
 

@@ -19,7 +19,7 @@ struct set_sight {
 struct work {
 	const struct set_add *adds;
 	const struct set_read *reads;
-	size_t adds_n, reads_n;
+	size_t adds_n;
 	size_t *by_value;   /* indices of adds, ordered by value */
 	struct set_sight *sights; /* [node * adds_n + add] */
 	lane_set read_nodes;
@@ -171,7 +171,7 @@ struct set_report set_check(struct arena *arena, const struct set_add *adds, siz
 	size_t reads_n)
 {
 	struct set_report report = { .n = adds_n };
-	struct work w = { .adds = adds, .reads = reads, .adds_n = adds_n, .reads_n = reads_n, .report = &report };
+	struct work w = { .adds = adds, .reads = reads, .adds_n = adds_n, .report = &report };
 	size_t longest = 0;
 	int nodes = 0;
 	for (size_t i = 0; i < reads_n; i++) {

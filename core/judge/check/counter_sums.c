@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 /* bits |= bits << shift, from the top down, so that no word is read after it has changed. */
-static void add_shifted(uint64_t *bits, size_t words, uint64_t shift)
+void counter_sums_add(uint64_t *bits, size_t words, uint64_t shift)
 {
 	size_t jump = (size_t)(shift / 64);
 	unsigned rest = (unsigned)(shift % 64);
@@ -25,7 +25,7 @@ struct counter_sums counter_sums_of(struct arena *a, const struct counter_delta 
 	s.bits[0] = 1;
 	for (size_t i = 0; i < n; i++)
 		if (!d[i].certain)
-			add_shifted(s.bits, words, (uint64_t)llabs(d[i].delta));
+			counter_sums_add(s.bits, words, (uint64_t)llabs(d[i].delta));
 	return s;
 }
 

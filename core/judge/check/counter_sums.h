@@ -17,5 +17,7 @@ struct counter_sums {
 /* The sum of the certain deltas plus any subset of the others. */
 struct counter_sums counter_sums_of(struct arena *, const struct counter_delta *, size_t n);
 bool counter_sums_contain(const struct counter_sums *, int64_t value);
+/* For each possible sum in `bits`, makes that sum plus `shift` possible too. */
+void counter_sums_add(uint64_t *bits, size_t words, uint64_t shift);
 
 #endif

@@ -3,6 +3,7 @@
  * with, or from a later one. */
 #include <stdlib.h>
 
+#include "sorted_search.h"
 #include "txn_graph.h"
 
 /* The installed version that the transaction read first, or else wrote; NULL unless `micro` is its first access. */
@@ -104,15 +105,7 @@ static int by_last_begun(const void *a, const void *b)
 
 static size_t first_begun_after(const struct zone *zones, size_t n, uint64_t time)
 {
-	size_t low = 0;
-	while (low < n) {
-		size_t middle = low + (n - low) / 2;
-		if (zones[middle].last_begun > time)
-			n = middle;
-		else
-			low = middle + 1;
-	}
-	return low;
+	return COUNT_UP_TO(zones, n, last_begun, time);
 }
 
 static uint32_t add_fan(struct txn_graph *g, const struct zone *zones, size_t n)

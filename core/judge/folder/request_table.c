@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "run_command.h"
 #include "scenario_syntax.h"
+#include "slice_split.h"
 
 enum { WORD_MAX = 40, FIELDS_MAX = 16, NESTING_MAX = 4, REQUEST_MAX_BYTES = 50000, ERROR_CODE_MAX = 32000 };
 
@@ -17,12 +18,8 @@ static void skip_blanks(struct slice *s)
 
 static bool take(struct slice *s, const char *symbol)
 {
-	size_t n = strlen(symbol);
 	skip_blanks(s);
-	if (s->n < n || memcmp(s->s, symbol, n) != 0)
-		return false;
-	*s = (struct slice){ s->s + n, s->n - n };
-	return true;
+	return slice_take_prefix(s, symbol);
 }
 
 static int expected(const char *what, struct slice rest, struct err *e)

@@ -3,12 +3,12 @@
 #include "kit.h"
 #include "kv.h"
 #include "kv_findings.h"
+#include "op_facts.h"
 #include "raft_suspects.h"
 
 static bool has_result(const struct op *op)
 {
-	return op && (op->status == OP_OK ||
-		(op->status == OP_FAILED && (op->code == ERROR_NO_KEY || op->code == ERROR_PRECONDITION)));
+	return op && op_has_kv_result(op);
 }
 
 static int next_node(lane_set nodes, int node)

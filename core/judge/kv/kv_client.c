@@ -5,6 +5,7 @@
 #include "kv_workload.h"
 #include "live_check.h"
 #include "missing_node.h"
+#include "op_facts.h"
 #include "play.h"
 #include "query.h"
 
@@ -276,19 +277,12 @@ void kv_load_start(struct play *p, struct kv_load *load, const struct workload *
 	play_workload_start(p, &w);
 }
 
-/* After an error that says "it did not happen" the client believes that: it would be a new operation. */
-static bool has_result(const struct op *request)
-{
-	return request->status == OP_OK ||
-		(request->status == OP_FAILED && (request->code == ERROR_NO_KEY || request->code == ERROR_PRECONDITION));
-}
-
 void kv_repeat(struct play *p, uint64_t draw)
 {
 	enum { LAST = 40 };
 	size_t n = history_count(p->history), back = n ? 1 + draw % (n < LAST ? n : LAST) : 0;
 	const struct op *op = back ? history_at(p->history, n - back) : NULL;
-	while (op && (!op->data || !op->call_seq || !has_result(op)))
+	while (op && (!op->data || !op->call_seq || !op_has_kv_result(op)))
 		op = ++back <= n && back <= LAST ? history_at(p->history, n - back) : NULL;
 	if (!op)
 		return;

@@ -12,13 +12,9 @@
 #include "query.h"
 #include "register_scan.h"
 #include "suspects.h"
+#include "time_units.h"
 
 #define LINEARIZABLE "Herlihy and Wing: Linearizability (1990)"
-
-static double seconds(int64_t ns)
-{
-	return (double)ns / (double)NS_PER_S;
-}
 
 /* --- operations for the checker --- */
 
@@ -106,7 +102,7 @@ static const char *node_of(const struct account *a, const struct op *request)
 /* "the read that n1 answered at 3.210 s (asked at 3.200 s)" */
 static const char *told(const struct account *a, const struct kv_op *o)
 {
-	double asked = seconds(kv_call_ns(o));
+	double asked = ns_to_seconds(kv_call_ns(o));
 	if (o->status != OP_OK)
 		return play_text(a->p, "%s (sent at %.3f s, %s)", kv_name(a->p, o), asked,
 			o->status == OP_FAILED ? "rejected with a definite error" : "never answered");
@@ -114,7 +110,7 @@ static const char *told(const struct account *a, const struct kv_op *o)
 	const char *how = is_refused_cas(o) ? play_text(a->p, "rejected with error %d", code) :
 		o->f == LIN_READ ? "answered" : "acknowledged";
 	return play_text(a->p, "%s (sent at %.3f s, %s by %s at %.3f s)", kv_name(a->p, o), asked, how,
-		node_of(a, o->answered), seconds(o->answered->return_ns));
+		node_of(a, o->answered), ns_to_seconds(o->answered->return_ns));
 }
 
 /* "n1 answered 104 at 3.215 s to a read asked at 3.210 s" */
@@ -124,11 +120,12 @@ static const char *finding_text(const struct account *a, const struct kv_op *o, 
 	if (o->f == LIN_CAS && !o->no_key)
 		return play_text(a->p,
 			"%s (sent at %.3f s) can succeed only on %s, and %s acknowledged it at %.3f s", asked,
-			seconds(kv_call_ns(o)),
-			value_text(a->p, value), node_of(a, o->answered), seconds(o->answered->return_ns));
+			ns_to_seconds(kv_call_ns(o)),
+			value_text(a->p, value), node_of(a, o->answered), ns_to_seconds(o->answered->return_ns));
 	return play_text(a->p, "%s returned %s at %.3f s for %s sent at %.3f s", node_of(a, o->answered),
-		value == LIN_NIL ? "error 20 (no such key)" : value_text(a->p, value), seconds(o->answered->return_ns), asked,
-		seconds(kv_call_ns(o)));
+		value == LIN_NIL ? "error 20 (no such key)" : value_text(a->p, value), ns_to_seconds(o->answered->return_ns),
+		asked,
+		ns_to_seconds(kv_call_ns(o)));
 }
 
 static void add_op(struct finding *f, const struct kv_op *o)
@@ -450,7 +447,7 @@ static _Noreturn void fail_old_again(const struct account *a, const struct old_a
 	const struct kv_op *x = o->x;
 	const char *put = x->f == LIN_READ || x->no_key ? finding_text(a, x, o->put) : play_text(a->p,
 		"%s was acknowledged by %s at %.3f s", kv_name(a->p, x), node_of(a, x->answered),
-		seconds(x->answered->return_ns));
+		ns_to_seconds(x->answered->return_ns));
 	struct shape s = { .op = { o->old, x, o->r, o->w != o->old && o->w && o->w->tries_n > 1 ? o->w : NULL } };
 	const char *story[] = { o->old ? older_text(a, o->value, o->old) : NULL, put, finding_text(a, o->r, o->value) };
 	s.seen = play_text(a->p, "key %s: %s", live_say(a->p, a->key),

@@ -11,18 +11,10 @@ static const struct workload_lab workloads[] = {
 	{ "txn-rw-register", "txn", "uncommitted-replicas" },
 };
 
-static bool is_lab(const char *name)
-{
-	const struct lab *const *lab = registry_known();
-	while (*lab && strcmp((*lab)->id, name) != 0)
-		lab++;
-	return *lab;
-}
-
 const struct workload_lab *workload_lab_find(const char *name)
 {
 	for (size_t i = 0; i < ARRAY_LEN(workloads); i++)
-		if (strcmp(name, workloads[i].workload) == 0 && !is_lab(name))
+		if (strcmp(name, workloads[i].workload) == 0 && !registry_find(name))
 			return &workloads[i];
 	return NULL;
 }

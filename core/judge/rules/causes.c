@@ -20,6 +20,7 @@
 #include "need_field.h"
 #include "phase.h"
 #include "query.h"
+#include "sorted_search.h"
 #include "suspects.h"
 
 #define PROPERTY_CLOCK_RESTART "clock survives a restart"
@@ -147,15 +148,8 @@ static void add_stamp(struct play *p, struct stamps *s, int node, struct stamp s
 /* The last stamp of a node at a place or before it; NULL: none. */
 static const struct stamp *last_stamp(const struct stamps *s, int node, uint64_t place)
 {
-	size_t lo = 0, hi = s->n[node];
-	while (lo < hi) {
-		size_t mid = (lo + hi) / 2;
-		if (s->of[node][mid].seq <= place)
-			lo = mid + 1;
-		else
-			hi = mid;
-	}
-	return lo ? &s->of[node][lo - 1] : NULL;
+	size_t n = COUNT_UP_TO(s->of[node], s->n[node], seq, place);
+	return n ? &s->of[node][n - 1] : NULL;
 }
 
 /* What one step of a node says with one stamp is one event: a message to several, a report of it. By the machine's

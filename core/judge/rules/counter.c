@@ -4,8 +4,10 @@
 #include <stdlib.h>
 
 #include "claims.h"
+#include "counter_sums.h"
 #include "kit.h"
 #include "live_check.h"
+#include "op_facts.h"
 
 static const char *const rules[] = {
 	[COUNTER_LOST] = "linearizability: a read includes every acknowledged add",
@@ -62,19 +64,6 @@ static bool reaches(const struct sums *s, int64_t sum)
 	return sum >= 0 && sum <= s->open && (s->reach[sum / 64] >> (sum % 64) & 1);
 }
 
-/* reach |= reach << delta, from the top down, so that no word is read after it was changed. */
-static void reach_add(uint64_t *reach, size_t words, int64_t delta)
-{
-	size_t jump = (size_t)delta / 64;
-	unsigned bits = (unsigned)(delta % 64);
-	for (size_t i = words; i-- > jump;) {
-		uint64_t word = reach[i - jump] << bits;
-		if (bits && i > jump)
-			word |= reach[i - jump - 1] >> (64 - bits);
-		reach[i] |= word;
-	}
-}
-
 static void need_few_sums(struct play *p, int64_t sums)
 {
 	if (play_is_live(p) && sums > INT32_MAX)
@@ -102,7 +91,7 @@ static struct sums sums_for(struct play *p, const struct counter *c, const struc
 	for (size_t i = 0; i < history_count(h); i++) {
 		enum share share = share_of(c, history_at(h, i), read);
 		if (share == SHARE_OPEN || (share == SHARE_REFUSED && refused))
-			reach_add(s.reach, words, history_at(h, i)->value);
+			counter_sums_add(s.reach, words, (uint64_t)history_at(h, i)->value);
 	}
 	return s;
 }
@@ -366,12 +355,6 @@ static void need_no_less(struct play *p, const struct counter *c, struct op *con
 	}
 }
 
-static int by_return(const void *a, const void *b)
-{
-	const struct op *x = *(struct op *const *)a, *y = *(struct op *const *)b;
-	return x->return_seq < y->return_seq ? -1 : x->return_seq > y->return_seq;
-}
-
 size_t need_counter(struct play *p, const struct counter *c)
 {
 	const struct history *h = play_history(p);
@@ -380,7 +363,7 @@ size_t need_counter(struct play *p, const struct counter *c)
 	for (size_t i = 0; i < history_count(h); i++)
 		if (history_at(h, i)->status == OP_OK && strcmp(history_at(h, i)->f, c->read) == 0)
 			reads[n++] = history_at(h, i);
-	qsort(reads, n, sizeof *reads, by_return);
+	qsort(reads, n, sizeof *reads, compare_op_returns);
 	for (size_t i = 0; i < n; i++)
 		take_value(p, c, reads[i]);
 	int64_t bits = 0; /* the sums of every read stay in the arena */

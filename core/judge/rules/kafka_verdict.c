@@ -5,6 +5,7 @@
 #include "kafka_clients.h"
 #include "kafka_repeats.h"
 #include "live_check.h"
+#include "op_facts.h"
 #include "suspects.h"
 #include "swarm.h"
 
@@ -246,11 +247,6 @@ static const char *property_of(struct play *p, const struct kafka_report *r)
 	return property;
 }
 
-static uint64_t outcome_of(const struct op *op)
-{
-	return op->return_seq ? op->return_seq : op->call_seq;
-}
-
 /* What an operation says about one entry of a log. */
 static const char *claim_of(struct play *p, const struct kafka_op *op, struct kafka_entry e)
 {
@@ -277,8 +273,8 @@ static struct finding_subject subject_of(struct play *p, const struct kafka_repo
 /* For a missing message, `op` is its send, and `other` is the poll that passed it, if any. */
 static void add_claims(struct play *p, const struct kafka_report *r, struct finding *f)
 {
-	uint64_t seq = outcome_of(history_at(play_history(p), r->op->index));
-	uint64_t other = r->other ? outcome_of(history_at(play_history(p), r->other->index)) : 0;
+	uint64_t seq = op_last_seq(history_at(play_history(p), r->op->index));
+	uint64_t other = r->other ? op_last_seq(history_at(play_history(p), r->other->index)) : 0;
 	if (r->anomaly == KAFKA_UNSEEN) {
 		finding_add_claim(f, (struct finding_claim)CLAIM_WRONG(seq, "acknowledged it"));
 	} else if (r->anomaly == KAFKA_LOST_WRITE && other) {
@@ -520,5 +516,5 @@ void kafka_judge(struct play *p)
 			(long long)behind->got.at->offset, (long long)behind->got.at->key, FINAL_MS / 1000),
 		.seen = say_answer(p, stuck), .hint = "how does this node learn that the last message may be returned?",
 		.property = "availability", .subject = SUBJECT("message", show(p, behind->got.at->value), send->call_seq),
-		.claims = { CLAIM(send->return_seq, "acknowledged it"), CLAIM_LACKS(outcome_of(stuck), "never returned it") });
+		.claims = { CLAIM(send->return_seq, "acknowledged it"), CLAIM_LACKS(op_last_seq(stuck), "never returned it") });
 }

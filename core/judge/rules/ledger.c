@@ -9,6 +9,7 @@
 #include "live_check.h"
 #include "live_setup.h"
 #include "need_field.h"
+#include "op_facts.h"
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
@@ -336,12 +337,6 @@ static void need_sums(struct play *p, const struct ledger *l)
 	}
 }
 
-static int by_return(const void *a, const void *b)
-{
-	const struct op *x = *(const struct op *const *)a, *y = *(const struct op *const *)b;
-	return x->return_seq < y->return_seq ? -1 : x->return_seq > y->return_seq;
-}
-
 static int by_call(const void *a, const void *b)
 {
 	const struct op *x = *(const struct op *const *)a, *y = *(const struct op *const *)b;
@@ -366,7 +361,7 @@ static void need_fresh(struct play *p)
 	ends = arena_alloc(play_arena(p), (n + 1) * sizeof *ends);
 	memcpy(ends, calls, n * sizeof *ends);
 	qsort(calls, n, sizeof *calls, by_call);
-	qsort(ends, n, sizeof *ends, by_return);
+	qsort(ends, n, sizeof *ends, compare_op_returns);
 	const struct op *newest = NULL; /* of those that had ended */
 	for (size_t i = 0; i < n; i++) {
 		for (; ends[ended]->return_seq < calls[i]->call_seq; ended++)

@@ -10,6 +10,7 @@
 #include "op_claims.h"
 #include "query.h"
 #include "scene.h"
+#include "sorted_search.h"
 #include "suspects.h"
 
 enum {
@@ -65,15 +66,8 @@ const struct shares *shares_look(struct play *p, const char *ask, const char *li
 /* The first one with that key; n: there is none. */
 static size_t find(const struct shares *s, const char *key)
 {
-	size_t from = 0, to = s->n;
-	while (from < to) {
-		size_t middle = (from + to) / 2;
-		if (strcmp(s->item[middle].key, key) < 0)
-			from = middle + 1;
-		else
-			to = middle;
-	}
-	return from < s->n && strcmp(s->item[from].key, key) == 0 ? from : s->n;
+	size_t i = COUNT_BELOW(s->item, s->n, key, key);
+	return i < s->n && strcmp(s->item[i].key, key) == 0 ? i : s->n;
 }
 
 int shares_keeper(const struct shares *s, const char *key)

@@ -3,6 +3,7 @@
 #include <glob.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "course_view.h"
 #include "mit_course.h"
 #include "scenario_test.h"
@@ -184,11 +185,6 @@ char *stage_folder(const char *home, int stage)
 
 enum { WORD_MAX_BYTES = 40 };
 
-static size_t least(size_t a, size_t b)
-{
-	return a < b ? a : b;
-}
-
 /* Optimal string alignment (Damerau-Levenshtein without overlapping swaps). */
 static size_t edit_distance(const char *a, const char *b)
 {
@@ -202,9 +198,9 @@ static size_t edit_distance(const char *a, const char *b)
 		d[0][j] = j;
 	for (size_t i = 1; i <= n; i++)
 		for (size_t j = 1; j <= m; j++) {
-			d[i][j] = least(least(d[i - 1][j], d[i][j - 1]) + 1, d[i - 1][j - 1] + (a[i - 1] != b[j - 1]));
+			d[i][j] = size_min(size_min(d[i - 1][j], d[i][j - 1]) + 1, d[i - 1][j - 1] + (a[i - 1] != b[j - 1]));
 			if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
-				d[i][j] = least(d[i][j], d[i - 2][j - 2] + 1);
+				d[i][j] = size_min(d[i][j], d[i - 2][j - 2] + 1);
 		}
 	return d[n][m];
 }

@@ -3,14 +3,12 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "slice_split.h"
+
 static struct slice take_line(struct slice *text)
 {
-	const char *end = memchr(text->s, '\n', text->n);
-	struct slice line = { text->s, end ? (size_t)(end - text->s) : text->n };
-	size_t step = line.n + (end != NULL);
-	text->s += step;
-	text->n -= step;
-	if (line.n > 0 && line.s[line.n - 1] == '\r')
+	struct slice line = slice_take_line(text);
+	if (slice_ends_with(line, "\r"))
 		line.n--;
 	return line;
 }

@@ -3,11 +3,13 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "compare.h"
 #include "course_lesson.h"
 #include "course_view.h"
 #include "files.h"
 #include "guide.h"
 #include "lesson_language.h"
+#include "slice_split.h"
 #include "workspace.h"
 
 #define BREAK_IT "### Break it\n"
@@ -17,21 +19,11 @@
 
 enum { FIGURE_MAX = 1 << 16 };
 
-static bool starts(struct slice text, const char *with)
-{
-	return text.n >= strlen(with) && memcmp(text.s, with, strlen(with)) == 0;
-}
-
 /* The text from the first occurrence of `needle` on; empty if there is none. */
 static struct slice from(struct slice text, const char *needle)
 {
 	const char *at = text.n ? memmem(text.s, text.n, needle, strlen(needle)) : NULL;
 	return at ? (struct slice){ at, (size_t)(text.s + text.n - at) } : SLICE_NONE;
-}
-
-static struct slice skip(struct slice text, size_t n)
-{
-	return (struct slice){ text.s + n, text.n - n };
 }
 
 struct lesson_view lesson_view_here(void)
@@ -48,7 +40,7 @@ struct lesson_view lesson_view_here(void)
 /* A part's size is counted in its Python solution, and says little about a node in another language. */
 static bool is_foreign_size(struct slice line, const struct language *language)
 {
-	return language && strcmp(language->folder, "python") != 0 && starts(line, SIZE_IN_PYTHON) &&
+	return language && strcmp(language->folder, "python") != 0 && slice_starts_with(line, SIZE_IN_PYTHON) &&
 		from(line, " lines of Python.").n;
 }
 
@@ -57,24 +49,24 @@ static void add_shown_sections(struct buf *out, struct slice text, const struct 
 {
 	struct slice part = SLICE_NONE;
 	bool fenced = false, hidden = false, in_protocol = false;
-	if (starts(text, "# "))
+	if (slice_starts_with(text, "# "))
 		buf_slice(out, guide_take_line(&text, &fenced));
 	size_t before_note = out->n;
 	course_lesson_note(lab, out);
-	buf_str(out, out->n > before_note && !starts(text, "\n") ? "\n" : "");
+	buf_str(out, out->n > before_note && !slice_starts_with(text, "\n") ? "\n" : "");
 	while (text.n) {
 		struct slice line = guide_take_line(&text, &fenced);
-		if (!fenced && starts(line, "## ")) {
+		if (!fenced && slice_starts_with(line, "## ")) {
 			part = guide_part_named(line);
 			in_protocol = slice_is(line, "## " LESSON_PROTOCOL "\n");
 		}
-		if (!fenced && (starts(line, "## ") || starts(line, "### "))) {
+		if (!fenced && (slice_starts_with(line, "## ") || slice_starts_with(line, "### "))) {
 			bool is_steps = in_protocol || slice_is(line, "### " LESSON_STEPS "\n") || slice_is(line, BREAK_IT);
 			hidden = course_omits_part(lab, part) ||
 				(is_steps && (view->challenge || course_requires_challenge(lab, part)));
 		}
 		if (is_foreign_size(line, view->language))
-			text = skip(text, starts(text, "\n"));
+			text = slice_skip(text, slice_starts_with(text, "\n"));
 		else if (!hidden)
 			buf_slice(out, line);
 	}
@@ -99,19 +91,19 @@ int lesson_source(const struct lab *lab, const struct lesson_view *view, struct 
 /* If the text starts with an answer, takes it, and sets `body` to what is between its tags. */
 static bool take_answer(struct slice *text, struct slice *body)
 {
-	if (!starts(*text, LESSON_ANSWER_OPEN))
+	if (!slice_starts_with(*text, LESSON_ANSWER_OPEN))
 		return false;
-	struct slice inside = skip(*text, strlen(LESSON_ANSWER_OPEN)), end = from(inside, "\n" LESSON_ANSWER_CLOSE);
+	struct slice inside = slice_skip(*text, strlen(LESSON_ANSWER_OPEN)), end = from(inside, "\n" LESSON_ANSWER_CLOSE);
 	if (!end.n)
 		return false;
 	*body = (struct slice){ inside.s, inside.n - end.n };
-	*text = skip(end, strlen("\n" LESSON_ANSWER_CLOSE));
+	*text = slice_skip(end, strlen("\n" LESSON_ANSWER_CLOSE));
 	return true;
 }
 
 static void add_answer(struct buf *out, struct slice body)
 {
-	buf_printf(out, "**Answer.**%s", starts(body, "\n") ? "" : "\n");
+	buf_printf(out, "**Answer.**%s", slice_starts_with(body, "\n") ? "" : "\n");
 	buf_slice(out, body);
 }
 
@@ -142,16 +134,16 @@ static bool is_fold_end(struct slice line)
 static bool read_fold(struct slice text, struct fold *f)
 {
 	bool fenced = false;
-	if (!starts(text, FOLD_START) || starts(text, LESSON_ANSWER_OPEN))
+	if (!slice_starts_with(text, FOLD_START) || slice_starts_with(text, LESSON_ANSWER_OPEN))
 		return false;
-	text = skip(text, strlen(FOLD_START));
+	text = slice_skip(text, strlen(FOLD_START));
 	f->title = guide_take_line(&text, &fenced);
 	size_t tag = from(f->title, "</summary>\n").n;
 	f->title.n -= tag;
 	f->body = (struct slice){ text.s, 0 };
 	for (int depth = 1; tag && f->title.n && text.n;) {
 		struct slice line = guide_take_line(&text, &fenced);
-		if (!fenced && starts(line, "## "))
+		if (!fenced && slice_starts_with(line, "## "))
 			break;
 		depth += fenced ? 0 : slice_is(line, "<details>\n") - is_fold_end(line);
 		f->rest = text;
@@ -167,7 +159,8 @@ static bool read_fold(struct slice text, struct fold *f)
 /* For a line "![Caption.](figures/NAME.svg)", adds figures/NAME.txt and the caption. */
 static bool add_figure(struct buf *out, struct slice line, const char *folder)
 {
-	struct slice link = starts(line, "![") ? from(line, "](figures/") : SLICE_NONE, ending = from(link, ".svg)");
+	struct slice link = slice_starts_with(line, "![") ? from(line, "](figures/") : SLICE_NONE,
+		ending = from(link, ".svg)");
 	if (!ending.n || !folder)
 		return false;
 	struct buf drawing = BUF_EMPTY;
@@ -219,7 +212,7 @@ static struct slice add_fold(struct terminal_text *t, const struct fold *f)
 	t->open_folds += is_open;
 	if (is_open)
 		return (struct slice){ f->body.s, (size_t)(f->rest.s + f->rest.n - f->body.s) };
-	if (!t->view->fold_key && !read_fold(skip(f->rest, starts(f->rest, "\n")), &next))
+	if (!t->view->fold_key && !read_fold(slice_skip(f->rest, slice_starts_with(f->rest, "\n")), &next))
 		buf_printf(t->out, "To unfold: `dlab guide %s %.*s%s--full`\n\n", t->lab->id, SLICE_ARG(t->part),
 			t->part.n ? " " : "");
 	return f->rest;
@@ -240,9 +233,9 @@ static void add_for_terminal(struct terminal_text *t, struct slice text)
 			continue;
 		}
 		struct slice line = guide_take_line(&text, &fenced);
-		if (!fenced && starts(line, "## "))
+		if (!fenced && slice_starts_with(line, "## "))
 			t->part = guide_part_named(line);
-		if (!fenced && starts(line, "##"))
+		if (!fenced && slice_starts_with(line, "##"))
 			t->in_break_it = slice_is(line, BREAK_IT);
 		if (!fenced && t->open_folds && is_fold_end(line)) {
 			t->open_folds--;

@@ -34,12 +34,6 @@ struct scan {
 	json_t *changed;   /* NULL in the first scan */
 };
 
-static bool ends_in(const char *name, const char *end)
-{
-	size_t n = strlen(name), m = strlen(end);
-	return n >= m && strcmp(name + n - m, end) == 0;
-}
-
 /* These are not part of a node's source. */
 static bool is_left_out(const char *name, bool folder)
 {
@@ -50,7 +44,7 @@ static bool is_left_out(const char *name, bool folder)
 		if (folder && strcmp(name, folders[i]) == 0)
 			return true;
 	for (size_t i = 0; i < ARRAY_LEN(ends); i++)
-		if (!folder && ends_in(name, ends[i]))
+		if (!folder && slice_ends_with(slice_of(name), ends[i]))
 			return true;
 	return name[0] == '.' || strcmp(name, "4913") == 0; /* vim looks with that file whether it may write */
 }

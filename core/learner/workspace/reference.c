@@ -9,6 +9,7 @@
 #include "go_version.h"
 #include "lab_folder.h"
 #include "registry.h"
+#include "slice_split.h"
 #include "workspace.h"
 #include "workspace_labs.h"
 
@@ -96,20 +97,6 @@ int reference_read(const struct reference *r, size_t file, struct buf *text, str
 
 /* --- the head --- */
 
-static struct slice behind(struct slice s, size_t n)
-{
-	n = n < s.n ? n : s.n;
-	return (struct slice){ s.s + n, s.n - n };
-}
-
-static struct slice take_line(struct slice *text)
-{
-	const char *end = memchr(text->s, '\n', text->n);
-	struct slice line = { text->s, end ? (size_t)(end - text->s) : text->n };
-	*text = behind(*text, line.n + 1);
-	return line;
-}
-
 /* How the languages mark a comment: where it begins and ends, and what stands before its lines. Without an end, it goes
  * as far as its lines do. */
 static const struct comment {
@@ -136,11 +123,11 @@ static struct slice take_comment(struct slice *source, const struct comment *c)
 	if (c->end) {
 		const char *end = memmem(from + n, source->n - n, c->end, strlen(c->end));
 		struct slice all = { from, end ? (size_t)(end - from) : source->n };
-		*source = behind(*source, all.n + strlen(c->end));
+		*source = slice_skip(*source, all.n + strlen(c->end));
 		return all;
 	}
 	while (slice_starts_with(*source, c->line))
-		take_line(source);
+		slice_take_line(source);
 	return (struct slice){ from, (size_t)(source->s - from) };
 }
 
@@ -161,19 +148,19 @@ static void add_line(struct buf *b, struct slice line, bool drawn)
 void reference_head(struct slice *source, struct buf *b)
 {
 	if (slice_starts_with(*source, "#!"))
-		take_line(source);
+		slice_take_line(source);
 	const struct comment *c = comment_at(*source);
 	if (!c)
 		return;
-	struct slice text = behind(take_comment(source, c), strlen(c->begin));
+	struct slice text = slice_skip(take_comment(source, c), strlen(c->begin));
 	bool blank = true, drawn = false;
 	for (bool first = true; text.n; first = false) {
-		struct slice line = take_line(&text);
+		struct slice line = slice_take_line(&text);
 		if (!first && slice_starts_with(line, c->line))
-			line = behind(line, strlen(c->line));
+			line = slice_skip(line, strlen(c->line));
 		bool empty = strspn(line.s, " \t") >= line.n;
 		if (*c->line && slice_starts_with(line, " "))
-			line = behind(line, 1);
+			line = slice_skip(line, 1);
 		if (blank)
 			drawn = !empty && (slice_starts_with(line, "  ") || slice_starts_with(line, "\t"));
 		add_line(b, line, drawn && !empty);
@@ -181,7 +168,7 @@ void reference_head(struct slice *source, struct buf *b)
 	}
 	buf_char(b, '\n');
 	while (slice_starts_with(*source, "\n"))
-		take_line(source);
+		slice_take_line(source);
 }
 
 /* --- how long it is --- */
@@ -189,13 +176,8 @@ void reference_head(struct slice *source, struct buf *b)
 static struct slice without_blanks(struct slice line)
 {
 	while (line.n && (*line.s == ' ' || *line.s == '\t'))
-		line = behind(line, 1);
+		line = slice_skip(line, 1);
 	return line;
-}
-
-static bool has(struct slice s, const char *word)
-{
-	return memmem(s.s, s.n, word, strlen(word));
 }
 
 static size_t count_lines(struct slice text, bool python)
@@ -204,11 +186,11 @@ static size_t count_lines(struct slice text, bool python)
 	size_t n = 0;
 	bool inside = false;
 	while (text.n) {
-		struct slice line = without_blanks(take_line(&text));
+		struct slice line = without_blanks(slice_take_line(&text));
 		if (inside) {
-			inside = !has(line, close);
+			inside = !slice_find(line, close);
 		} else if (slice_starts_with(line, open)) {
-			inside = !has(behind(line, strlen(open)), close);
+			inside = !slice_find(slice_skip(line, strlen(open)), close);
 		} else {
 			n += line.n && !slice_starts_with(line, line_mark);
 		}

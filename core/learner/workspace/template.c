@@ -1,6 +1,8 @@
 /* template.c - fills in line by line; what a line has become is broken where it is too long. */
 #include "template.h"
 
+#include "slice_split.h"
+
 enum { TAB = 8 };
 
 struct scope {
@@ -93,15 +95,6 @@ static void add_line(struct buf *out, struct slice line, const struct scope *s)
 
 /* --- blocks --- */
 
-static struct slice take_line(struct slice *text)
-{
-	const char *end = memchr(text->s, '\n', text->n);
-	struct slice line = { text->s, end ? (size_t)(end - text->s) : text->n };
-	size_t taken = line.n + (end != NULL);
-	*text = (struct slice){ text->s + taken, text->n - taken };
-	return line;
-}
-
 static bool is_mark(struct slice line)
 {
 	return line.n > 2 && line.s[0] == '@' && strspn(line.s + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == line.n - 2 &&
@@ -113,7 +106,7 @@ static struct slice take_block(struct slice *text)
 {
 	struct slice block = { text->s, 0 };
 	for (int depth = 1; text->n;) {
-		struct slice line = take_line(text);
+		struct slice line = slice_take_line(text);
 		depth += slice_is(line, "@END@") ? -1 : is_mark(line);
 		if (depth == 0)
 			break;
@@ -126,7 +119,7 @@ static void fill(struct buf *out, struct slice text, const struct scope *s)
 {
 	while (text.n) {
 		size_t n;
-		struct slice line = take_line(&text);
+		struct slice line = slice_take_line(&text);
 		if (!is_mark(line)) {
 			add_line(out, line, s);
 			continue;

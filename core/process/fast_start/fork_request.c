@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
+#include "compare.h"
 #include "fork_server_source.h" /* made from fork_server.py */
 #include "guard.h"
 #include "rough_clock.h"
@@ -13,11 +14,6 @@ enum { REQUEST_BYTES = 60000 /* as in fork_server.py */, ANSWER_LIMIT_MS = 10000
 struct slice fork_server_program(void)
 {
 	return (struct slice){ fork_server_source, sizeof fork_server_source };
-}
-
-static bool starts_with(const char *text, const char *prefix)
-{
-	return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
 static size_t find_own_variables(char *const *env)

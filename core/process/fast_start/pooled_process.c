@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "guard.h"
+#include "subprocess.h"
 
 bool await_output(int fd, int limit_ms)
 {
@@ -16,15 +17,6 @@ bool await_output(int fd, int limit_ms)
 		if (poll(&output, 1, (int)(left / NS_PER_MS) + 1) == 1)
 			return true;
 	return false;
-}
-
-static int64_t process_cpu_ns(pid_t pid)
-{
-	clockid_t clock;
-	struct timespec used = { 0 };
-	if (clock_getcpuclockid(pid, &clock) == 0)
-		clock_gettime(clock, &used);
-	return (int64_t)used.tv_sec * NS_PER_S + used.tv_nsec;
 }
 
 /* Linux limits the total size of one user's pipes, so those of a waiting process are made as small as possible. */
@@ -41,7 +33,7 @@ bool pooled_park(struct pooled_process *p, struct guard *guard, struct child *c)
 	}
 	fcntl(log, F_SETFL, O_NONBLOCK); /* without O_ASYNC: no handler of SIGIO is set between runs */
 	p->waiting = true;
-	p->cpu_ns = process_cpu_ns(p->pid);
+	p->cpu_ns = subprocess_cpu_ns(p->pid);
 	guard_spare(guard, p->pid, true);
 	p->first = c->first;
 	p->sweep = c->sweep;

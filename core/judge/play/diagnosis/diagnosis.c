@@ -4,16 +4,12 @@
 #include <signal.h>
 
 #include "calls.h"
+#include "compare.h"
 #include "hint_conditions.h"
 #include "kit.h"
 #include "server_node.h"
 #include "slips.h"
 #include "stored_data.h"
-
-static bool contains(struct slice text, const char *part)
-{
-	return text.n > 0 && memmem(text.s, text.n, part, strlen(part)) != NULL;
-}
 
 /* --- messages that were never delivered --- */
 
@@ -33,17 +29,19 @@ static bool looks_like_message(struct play *p, int node, struct slice line)
 {
 	const char *name = play_node_name(p, node);
 	line = simplified(p, line);
-	if (contains(line, play_text(p, "\"dest\":\"%s\"", name)) ||
-		contains(line, play_text(p, "\"dest\": \"%s\"", name)) || contains(line, play_text(p, "'dest': '%s'", name)))
+	if (slice_find(line, play_text(p, "\"dest\":\"%s\"", name)) ||
+		slice_find(line, play_text(p, "\"dest\": \"%s\"", name)) ||
+		slice_find(line, play_text(p, "'dest': '%s'", name)))
 		return false;
-	return contains(line, "\"dest\"") || contains(line, "\"body\"") || (contains(line, "'dest'") && line.s[0] == '{');
+	return slice_find(line, "\"dest\"") || slice_find(line, "\"body\"") ||
+		(slice_find(line, "'dest'") && line.s[0] == '{');
 }
 
 static bool is_dropped_message(struct play *p, const struct event *e)
 {
 	if (e->kind != EVENT_BAD || e->why == BAD_ECHO || e->why == BAD_FLOOD || e->why == BAD_AFTER_DONE)
 		return false;
-	if (e->why == BAD_BAD_DLAB && contains(e->text, "\"show\"")) /* no checker reads these */
+	if (e->why == BAD_BAD_DLAB && slice_find(e->text, "\"show\"")) /* no checker reads these */
 		return false;
 	/* The node may have taken the address from a malformed request. */
 	if ((e->why == BAD_NO_DEST || e->why == BAD_UNKNOWN_DEST) && (p->thrown & lane_bit(e->src)))
@@ -53,7 +51,7 @@ static bool is_dropped_message(struct play *p, const struct event *e)
 
 static const char *remedy(const struct event *e)
 {
-	if (e->why == BAD_NO_NEWLINE || (e->why == BAD_NOT_JSON && contains(e->text, "}{")))
+	if (e->why == BAD_NO_NEWLINE || (e->why == BAD_NOT_JSON && slice_find(e->text, "}{")))
 		return "the newline is missing: end each message with \"\\n\", then flush stdout";
 	if (malformed_line_hint(e))
 		return malformed_line_hint(e);
@@ -108,7 +106,7 @@ static bool maelstrom_accepts(const struct play *p, const struct event *e)
 	bool is_for_service = e->why == BAD_WRONG_SRC && envelope_read(&m, e->text, NULL) < 0 &&
 		lane_find(&p->lanes, m.src) >= 0;
 	return p->cluster.as_maelstrom &&
-		(is_for_service || e->why == BAD_TOO_LONG || e->why == BAD_TOO_DEEP || contains(e->text, "\\u0000"));
+		(is_for_service || e->why == BAD_TOO_LONG || e->why == BAD_TOO_DEEP || slice_find(e->text, "\\u0000"));
 }
 
 const char *advise_dropped_line(struct slip_search *s)

@@ -3,15 +3,12 @@
 #include "field.h"
 #include "kit.h"
 #include "late_replies.h"
+#include "op_facts.h"
 #include "scene.h"
 #include "suspects.h"
+#include "time_units.h"
 
 enum { JUST_MS = 100 };
-
-static double seconds(int64_t ns)
-{
-	return (double)ns / (double)NS_PER_S;
-}
 
 /* --- findings about operations --- */
 
@@ -44,11 +41,6 @@ static void add_if_room(struct finding *f, uint64_t seq)
 		finding_add_evidence(f, seq);
 }
 
-static uint64_t last_seq(const struct op *op)
-{
-	return op->return_seq ? op->return_seq : op->call_seq;
-}
-
 /* In order of importance: the operation that ended last, the finding's own events, the replies, the requests. */
 static void gather_evidence(struct finding *f, const struct op *const *ops, size_t n)
 {
@@ -56,13 +48,13 @@ static void gather_evidence(struct finding *f, const struct op *const *ops, size
 	const struct op *last = NULL;
 	memset(f->evidence, 0, sizeof f->evidence);
 	for (size_t i = 0; i < n; i++)
-		last = !last || last_seq(ops[i]) > last_seq(last) ? ops[i] : last;
+		last = !last || op_last_seq(ops[i]) > op_last_seq(last) ? ops[i] : last;
 	add_if_room(f, last ? last->call_seq : 0);
 	add_if_room(f, last ? last->return_seq : 0);
 	for (size_t i = 0; i < evidence_count(&own); i++)
 		add_if_room(f, own.evidence[i]);
 	for (size_t i = 0; i < n; i++)
-		add_if_room(f, last_seq(ops[i]));
+		add_if_room(f, op_last_seq(ops[i]));
 	for (size_t i = 0; i < n; i++)
 		add_if_room(f, ops[i]->call_seq);
 }
@@ -87,7 +79,7 @@ static void claim_ops(struct play *p, struct finding *f, const struct op *const 
 		return;
 	const struct op *last = ops[0];
 	for (size_t i = 1; i < n; i++)
-		last = last_seq(ops[i]) > last_seq(last) ? ops[i] : last;
+		last = op_last_seq(ops[i]) > op_last_seq(last) ? ops[i] : last;
 	for (size_t i = 0; i < n; i++)
 		if (ops[i] != last)
 			finding_add_claim(f, claim_of_op(p, ops[i], false));
@@ -120,7 +112,7 @@ _Noreturn void (play_fail_ops)(struct play *p, const struct op *const *ops, size
 
 const char *say_time(struct play *p, int64_t t_ns)
 {
-	return play_text(p, "%.3f s", seconds(t_ns));
+	return play_text(p, "%.3f s", ns_to_seconds(t_ns));
 }
 
 const char *say_duration_ms(struct play *p, int64_t ms)
@@ -167,7 +159,7 @@ static const char *answer_sentence(struct play *p, const struct op *op)
 
 const char *say_answer(struct play *p, const struct op *op)
 {
-	return citation_add(p, last_seq(op), answer_sentence(p, op));
+	return citation_add(p, op_last_seq(op), answer_sentence(p, op));
 }
 
 const struct event *message_end(struct play *p, uint64_t sent)

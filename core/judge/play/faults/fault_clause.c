@@ -4,17 +4,14 @@
 
 #include "run_command.h"
 #include "scenario_syntax.h"
+#include "slice_split.h"
 #include "storm.h"
 
 enum { COUNT_MAX = 1000000 };
 
 struct slice fault_clause_take(struct slice *schedule)
 {
-	const char *end = memchr(schedule->s, ';', schedule->n);
-	struct slice clause = { schedule->s, end ? (size_t)(end - schedule->s) : schedule->n };
-	size_t used = clause.n + (end != NULL);
-	*schedule = (struct slice){ schedule->s + used, schedule->n - used };
-	return line_trim(clause);
+	return line_trim(slice_take_until(schedule, ';'));
 }
 
 /* Cuts the text at the last occurrence of the words, and gives what followed them. */

@@ -11,6 +11,7 @@
 #include "scenario_files.h"
 #include "scenario_variables.h"
 #include "scene.h"
+#include "slice_split.h"
 
 enum { EXAMPLE_BYTES = 160, RECENT_REQUESTS = 500 };
 
@@ -289,16 +290,6 @@ static void renew_values(const struct collector *c, json_t *example)
 
 /* --- what the lab declares --- */
 
-/* Removes the text up to the separator. */
-static struct slice take_until(struct slice *rest, char separator)
-{
-	const char *end = memchr(rest->s, separator, rest->n);
-	struct slice taken = { rest->s, end ? (size_t)(end - rest->s) : rest->n };
-	size_t used = taken.n + (end != NULL);
-	*rest = (struct slice){ rest->s + used, rest->n - used };
-	return taken;
-}
-
 static void set_range(json_t *example, int first, int last)
 {
 	json_object_set_new(example, "first", json_integer(first));
@@ -365,7 +356,7 @@ static void apply_entry(const struct collector *c, struct slice entry, json_t *c
 {
 	struct slice nodes = line_take_word(&entry);
 	for (struct slice rest = entry, types = line_take_word(&rest); types.n;) {
-		json_t *example = member_get(c->examples, take_until(&types, ','));
+		json_t *example = member_get(c->examples, slice_take_until(&types, ','));
 		if (!example)
 			continue;
 		if (copies) {
@@ -381,7 +372,7 @@ static void apply_entry(const struct collector *c, struct slice entry, json_t *c
 static void apply_entries(const struct collector *c, const char *entries, json_t *copies)
 {
 	for (struct slice rest = slice_of(entries ? entries : ""); rest.n;)
-		apply_entry(c, take_until(&rest, ';'), copies);
+		apply_entry(c, slice_take_until(&rest, ';'), copies);
 }
 
 /* --- all examples --- */
