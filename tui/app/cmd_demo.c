@@ -34,26 +34,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	struct err e;
 	if (strcmp(o->name, "theme") == 0)
 		return theme_choose(value, &e) == 0 ? 0 : cmd_usage(&cmd_demo, "%s", e.text);
-	if (strcmp(o->name, "seed") == 0)
-		return cmd_number(&cmd_demo, o->name, value, 0, INT64_MAX, &x->seed);
 	if (strcmp(o->name, "size") == 0)
 		return still_parse_size(&cmd_demo, value, &x->record.w, &x->record.h);
-	if (strcmp(o->name, "from") == 0)
-		return cmd_number(&cmd_demo, o->name, value, 1, INT32_MAX, &x->record.from);
-	if (strcmp(o->name, "step") == 0)
-		return cmd_number(&cmd_demo, o->name, value, 1, INT32_MAX, &x->record.step);
-	if (strcmp(o->name, "fabric") == 0)
-		x->fabric = value;
-	else if (strcmp(o->name, "record") == 0)
-		x->record.file = value;
-	else if (strcmp(o->name, "plain") == 0)
-		x->plain = true;
-	else if (strcmp(o->name, "auto") == 0)
-		x->automatic = true;
-	else if (strcmp(o->name, "check") == 0)
-		x->check = true;
-	else
-		x->notes = true;
 	return 0;
 }
 
@@ -321,18 +303,25 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "sim proc docker",
-	  .help = "sim (default), proc or docker" },
-	{ .name = "seed", .letter = 's', .value = "N",
+	  OPTION_TEXT(struct options, fabric), .help = "sim (default), proc or docker" },
+	{ .name = "seed", .letter = 's', .value = "N", OPTION_NUMBER(struct options, seed, 0, INT64_MAX),
 	  .help = "random seed (default: the scenario's, or 1)" },
-	{ .name = "plain", .help = "print text instead of using the dashboard; on a terminal, each step waits for Enter" },
-	{ .name = "auto", .help = "continue without keys, after the reading time of each caption" },
-	{ .name = "check", .help = "check that each caption has conditions, and that they hold when it appears" },
+	{ .name = "plain", OPTION_FLAG(struct options, plain),
+	  .help = "print text instead of using the dashboard; on a terminal, each step waits for Enter" },
+	{ .name = "auto", OPTION_FLAG(struct options, automatic),
+	  .help = "continue without keys, after the reading time of each caption" },
+	{ .name = "check", OPTION_FLAG(struct options, check),
+	  .help = "check that each caption has conditions, and that they hold when it appears" },
 	{ .name = "record", .value = "FILE", .choices = "@files", .output = OUTPUT_RECORDING,
+	  OPTION_TEXT(struct options, record.file),
 	  .help = "save a web page (.html), an animation (.svg), a run (.db), or a text screen per step; - is stdout" },
-	{ .name = "step", .value = "N", .help = "with --record: only the screen of step N" },
-	{ .name = "from", .value = "N", .help = "with --record: leave out the steps before N" },
+	{ .name = "step", .value = "N", OPTION_NUMBER(struct options, record.step, 1, INT32_MAX),
+	  .help = "with --record: only the screen of step N" },
+	{ .name = "from", .value = "N", OPTION_NUMBER(struct options, record.from, 1, INT32_MAX),
+	  .help = "with --record: leave out the steps before N" },
 	{ .name = "size", .value = "WxH", .help = "with --record: columns and rows (default 100x30)" },
-	{ .name = "notes", .help = "show the speaker's notes for NAME, or for the demo running in another terminal" },
+	{ .name = "notes", OPTION_FLAG(struct options, notes),
+	  .help = "show the speaker's notes for NAME, or for the demo running in another terminal" },
 	THEME_OPTION,
 	{ 0 },
 };

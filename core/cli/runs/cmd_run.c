@@ -79,41 +79,13 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return json_array_append_new(x->profiles, json_string_nocheck(value));
 	if (strcmp(o->name, "set") == 0)
 		return node_settings_parse(x->config, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_run, "--set: %s", e.text);
-	if (strcmp(o->name, "nodes") == 0)
-		return cmd_number(&cmd_run, o->name, value, 1, NODES_MAX, &x->nodes);
-	if (strcmp(o->name, "count-from") == 0)
-		return cmd_number(&cmd_run, o->name, value, 0, 1, &x->first);
-	if (strcmp(o->name, "latency") == 0)
-		return cmd_number(&cmd_run, o->name, value, 0, LATENCY_MAX_MS, &x->latency_ms);
-	if (strcmp(o->name, "seed") == 0)
-		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->seed);
-	if (strcmp(o->name, "event") == 0)
-		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->event);
-	if (strcmp(o->name, "port") == 0)
-		return cmd_number(&cmd_run, o->name, value, 0, UINT16_MAX, &x->serve.port);
-	if (strcmp(o->name, "listen") == 0)
-		return cmd_number(&cmd_run, o->name, value, 1, UINT16_MAX, &x->listen_port);
 	if (strcmp(o->name, "input") == 0)
 		return run_sources_add_input(x->sources, value);
 	if (strcmp(o->name, "at") == 0)
 		return take_seconds(x, value);
-	x->serve.is_shared |= strcmp(o->name, "share") == 0;
-	x->serve.is_on |= strcmp(o->name, "serve") == 0 || x->serve.is_shared;
-	x->serve.wants_new_address |= strcmp(o->name, "new-address") == 0;
-	x->compose |= strcmp(o->name, "compose") == 0;
-	x->timers |= strcmp(o->name, "timers") == 0;
-	x->as_demo |= strcmp(o->name, "as-demo") == 0;
-	x->box |= strcmp(o->name, "box") == 0;
-	x->disk |= strcmp(o->name, "disk") == 0;
-	x->etcd |= strcmp(o->name, "etcd") == 0;
-	x->sockets |= strcmp(o->name, "sockets") == 0;
-	const struct { const char *name, **to; } words[] = {
-		{ "image", &x->image }, { "store", &x->store }, { "from", &x->from }, { "fabric", &x->fabric },
-		{ "test", &x->test }, { "data", &x->sources->data_path }, { "public-url", &x->serve.public_url },
-	};
-	for (size_t i = 0; i < ARRAY_LEN(words); i++)
-		if (strcmp(o->name, words[i].name) == 0)
-			*words[i].to = value;
+	if (strcmp(o->name, "data") == 0)
+		x->sources->data_path = value;
+	x->serve.is_on |= x->serve.is_shared;
 	return 0;
 }
 
@@ -750,58 +722,68 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "nodes", .letter = 'n', .value = "N",
+	{ .name = "nodes", .letter = 'n', .value = "N", OPTION_NUMBER(struct options, nodes, 1, NODES_MAX),
 	  .help = "number of nodes (default: as in the lab's demo, but at least 3; 3 with a command after -- "
 		"or with piped input, unless the lab needs more)" },
-	{ .name = "as-demo",
+	{ .name = "as-demo", OPTION_FLAG(struct options, as_demo),
 	  .help = "without -n: use the demo's exact size, and for a reference solution its latency and setup requests, "
 		"as --watch does" },
 	{ .name = "set", .value = "NAME=VALUE",
 	  .help = "a setting in the nodes' config, such as pre_vote=on for raft or w=3 for quorum; can be repeated" },
-	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests",
+	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests", OPTION_TEXT(struct options, test),
 	  .help = "use the settings, setup and clients of this test or part, or none (default for your own node: your "
 		"current part)" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "proc sim docker",
+	  OPTION_TEXT(struct options, fabric),
 	  .help = "proc (real time; default), docker (containers) or sim (virtual time, paused between commands; "
 		"default for a lab of real servers)" },
-	{ .name = "image", .value = "IMAGE",
+	{ .name = "image", .value = "IMAGE", OPTION_TEXT(struct options, image),
 	  .help = "docker: run the nodes in this image (default: dlab's Debian image with Python)" },
-	{ .name = "compose",
+	{ .name = "compose", OPTION_FLAG(struct options, compose),
 	  .help = "start the Docker Compose project in this folder, or in the files that you name instead of LAB" },
 	{ .name = "profile", .value = "NAME", .help = "with --compose: also start this profile's services; can be repeated" },
-	{ .name = "count-from", .value = "N", .choices = "0 1",
+	{ .name = "count-from", .value = "N", .choices = "0 1", OPTION_NUMBER(struct options, first, 0, 1),
 	  .help = "the first node is n1 (default) or n0" },
-	{ .name = "latency", .value = "MS", .help = "delay of every message between nodes (default: random, 1 ms on "
+	{ .name = "latency", .value = "MS", OPTION_NUMBER(struct options, latency_ms, 0, LATENCY_MAX_MS),
+	  .help = "delay of every message between nodes (default: random, 1 ms on "
 		"average; some labs have their own)" },
-	{ .name = "seed", .letter = 's', .value = "N",
+	{ .name = "seed", .letter = 's', .value = "N", OPTION_NUMBER(struct options, seed, 0, INT64_MAX),
 	  .help = "random seed (default 1)" },
 	{ .name = "data", .value = "DIR", .choices = "@folders",
 	  .help = "keep what the nodes save in DIR, and start from it in the next run" },
 	{ .name = "input", .value = "FILE...", .choices = "@files",
 	  .help = "mapreduce: use these text files instead of generated words; `pages` then defaults to all of them" },
-	{ .name = "from", .value = "RUN", .choices = "@runs",
+	{ .name = "from", .value = "RUN", .choices = "@runs", OPTION_TEXT(struct options, from),
 	  .help = "replay this sim run, then continue interactively" },
 	{ .name = "at", .value = "S", .help = "with --from: replay up to second S (default: to the end)" },
-	{ .name = "event", .value = "N", .help = "with --at: leave out the commands that were typed after event N" },
-	{ .name = "sockets",
+	{ .name = "event", .value = "N", OPTION_NUMBER(struct options, event, 0, INT64_MAX),
+	  .help = "with --at: leave out the commands that were typed after event N" },
+	{ .name = "sockets", OPTION_FLAG(struct options, sockets),
 	  .help = "the nodes are socket servers: each listens on $DLAB_LISTEN and finds its peers in $DLAB_PEERS" },
-	{ .name = "disk", .help = "sim: give each node a simulated disk, for powerloss and corrupt" },
-	{ .name = "box", .help = "sim: run each node in the sandbox (see `dlab guide sandbox`)" },
-	{ .name = "etcd", .help = "add the service etcd: a model on sim, and otherwise three real members" },
-	{ .name = "timers", .help = "also show each timer that fires" },
+	{ .name = "disk", OPTION_FLAG(struct options, disk),
+	  .help = "sim: give each node a simulated disk, for powerloss and corrupt" },
+	{ .name = "box", OPTION_FLAG(struct options, box),
+	  .help = "sim: run each node in the sandbox (see `dlab guide sandbox`)" },
+	{ .name = "etcd", OPTION_FLAG(struct options, etcd),
+	  .help = "add the service etcd: a model on sim, and otherwise three real members" },
+	{ .name = "timers", OPTION_FLAG(struct options, timers), .help = "also show each timer that fires" },
 	{ .name = "watch", .letter = 'w', .help = "show nodes, links and messages in the dashboard, and inject faults from "
 		"the keyboard" },
-	{ .name = "serve", .help = "accept requests over HTTP on localhost, from a browser, curl or your own programs" },
-	{ .name = "share", .help = "like --serve, but other machines can join too, such as the phones of a class" },
-	{ .name = "new-address", .help = "with --share: do not keep the address of the previous run, so that its visitors "
+	{ .name = "serve", OPTION_FLAG(struct options, serve.is_on),
+	  .help = "accept requests over HTTP on localhost, from a browser, curl or your own programs" },
+	{ .name = "share", OPTION_FLAG(struct options, serve.is_shared),
+	  .help = "like --serve, but other machines can join too, such as the phones of a class" },
+	{ .name = "new-address", OPTION_FLAG(struct options, serve.wants_new_address),
+	  .help = "with --share: do not keep the address of the previous run, so that its visitors "
 		"must scan again" },
-	{ .name = "public-url", .value = "URL",
+	{ .name = "public-url", .value = "URL", OPTION_TEXT(struct options, serve.public_url),
 	  .help = "with --share: the address to show, if visitors come through a tunnel or a container's port" },
-	{ .name = "port", .value = "N", .help = "with --serve: listen on this port (default 8400; 0: any free port)" },
-	{ .name = "listen", .value = "PORT",
+	{ .name = "port", .value = "N", OPTION_NUMBER(struct options, serve.port, 0, UINT16_MAX),
+	  .help = "with --serve: listen on this port (default 8400; 0: any free port)" },
+	{ .name = "listen", .value = "PORT", OPTION_NUMBER(struct options, listen_port, 1, UINT16_MAX),
 	  .help = "with --sockets --serve: the port on which your server listens (default: the lab's, the image's EXPOSE, "
 		"or $DLAB_LISTEN)" },
-	{ .name = "store", .value = "FILE", .choices = "@files", .output = OUTPUT_RUN,
+	{ .name = "store", .value = "FILE", .choices = "@files", .output = OUTPUT_RUN, OPTION_TEXT(struct options, store),
 	  .help = "write the run to FILE, which other programs can read live (default: in .dlab/runs); not with --watch" },
 	{ 0 },
 };
