@@ -21,7 +21,7 @@ static int read_and_free(char *folder, const char *name, struct buf *text, struc
 	return rc;
 }
 
-int guide_of_lab(const struct lab *lab, struct buf *text, struct err *e)
+static int read_lesson(const struct lab *lab, struct buf *text, struct err *e)
 {
 	int overridden = course_lesson_read(lab, text, e);
 	if (overridden)
@@ -33,6 +33,28 @@ int guide_of_lab(const struct lab *lab, struct buf *text, struct err *e)
 	char *folder = catalogue_folder(home, lab->id);
 	free(home);
 	return read_and_free(folder, "guide.md", text, e);
+}
+
+/* Markdown numbers a list's items consecutively, but a part may have the rules 1 to 4, and 25. */
+int guide_of_lab(const struct lab *lab, struct buf *text, struct err *e)
+{
+	struct buf source = BUF_EMPTY;
+	int rc = read_lesson(lab, &source, e);
+	long previous = 0; /* 0: not in a list */
+	bool fenced = false;
+	for (struct slice rest = slice_of(buf_cstr(&source)); rest.n;) {
+		struct slice line = guide_take_line(&rest, &fenced);
+		char *end;
+		long number = strtol(line.s, &end, 10);
+		if (!fenced && *line.s != ' ' && *line.s != '\n') {
+			number = number > 0 && strncmp(end, ". ", 2) == 0 ? number : 0;
+			buf_str(text, previous && number - previous > 1 ? GUIDE_LIST_BREAK : "");
+			previous = number;
+		}
+		buf_slice(text, line);
+	}
+	buf_done(&source);
+	return rc;
 }
 
 int guide_of_stage(int stage, struct buf *text, struct err *e)

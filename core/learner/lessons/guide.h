@@ -10,6 +10,9 @@
 
 #include "lab.h"
 
+/* Invisible in Markdown. The item after it begins a new list, and so keeps its number. */
+#define GUIDE_LIST_BREAK "\n[//]: #\n\n"
+
 /* Each appends the text; 0, or -1 and an error. */
 int guide_of_lab(const struct lab *, struct buf *, struct err *);
 int guide_of_stage(int stage, struct buf *, struct err *);
