@@ -226,6 +226,8 @@ EXPECTATIONS = {
     "move-on": Expect("has not passed yet"),
     "full-run": Expect("Running|did not pass"),
     "build-step": Expect("This step turns these green"),
+    "all-steps": Expect("stay open|stays closed"),
+    "short-route": Expect("offered after echo"),
     "next-page": Expect("This step turns these green"),
     "previous-page": Expect("Latest failure"),
     "next-step": Expect("Step 2 of", first=["]", "w"]),

@@ -41,6 +41,10 @@ def columns_of(line):
 class LessonScreen(WorkspaceTest):
     env = {**ENV, "LC_ALL": "C.UTF-8"}
 
+    def setUp(self):
+        super().setUp()
+        self.dlab("open --lesson --still - --keys W")  # test_closed_steps.py is about the default
+
     def screen(self, size, keys):
         return self.dlab("open", "--lesson", "--still", "-", "--size", size, "--keys", keys)
 
@@ -79,6 +83,14 @@ class LessonScreen(WorkspaceTest):
                     self.assertLessEqual(len(re.split(" {2,}", screen.splitlines()[-1].strip())), 7, screen)
                     cut += [(lab, part + 1, step + 1)] * ("▼" in screen)
         self.assertEqual(cut, [])
+
+    def test_every_rule_is_shown_under_its_own_number(self):
+        for lab in self.labs():
+            rules = re.findall(r"^(\d+\. )\*\*(\w+)", self.dlab(f"guide {lab} --raw"), re.M)
+            shown = self.dlab(f"guide {lab} --full")
+            self.assertEqual([rule for rule in rules if "".join(rule) not in shown], [], lab)
+        self.dlab("site public")
+        self.assertIn('<ol start="25">', (self.work / "public/lab-stream.html").read_text())
 
     def test_challenge_mode_has_no_steps(self):
         self.dlab("next --challenge")

@@ -53,6 +53,8 @@ class Part:
         shutil.rmtree(self.work / ".dlab", ignore_errors=True)
         entry = {"run": [str(word) for word in command]}
         (self.work / "dlab.json").write_text(json.dumps({"language": "python", "labs": {self.lab.id: entry}}))
+        (self.work / ".dlab").mkdir()
+        (self.work / ".dlab/next.json").write_text('{"path": 2, "steps_open": true}')
         Job([DLAB, "next", self.lab.id], cwd=self.work)
 
     def tests_of(self, step):

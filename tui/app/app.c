@@ -388,8 +388,8 @@ static int show(const struct app_spec *spec, struct err *e)
 		rc = presenter_replay(&a.presenter, spec->recording, e);
 	if (rc == 0 && spec->lab)
 		rc = lesson_open(&a.dash, spec->lab, e);
-	else if (rc == 0 && spec->lesson && !*a.dash.home.next.error)
-		lesson_open(&a.dash, NULL, &(struct err){ "" }); /* if there is none, the roadmap says why */
+	else if (rc == 0 && spec->lesson && !*a.dash.home.next.error && lesson_open(&a.dash, NULL, &(struct err){ "" }) == 0)
+		lesson_recap_if_due(&a.dash); /* if there is no lesson, the roadmap says why */
 	if (rc == 0 && spec->test)
 		rc = test_watch_start(&a.watch, &a.dash, spec->test, e);
 	a.term = rc == 0 ? term_open(e) : NULL;

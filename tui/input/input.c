@@ -5,6 +5,7 @@
 #include "action.h"
 #include "catalogue.h"
 #include "injection.h"
+#include "lesson.h"
 #include "menu.h"
 #include "prompt.h"
 #include "request_examples.h"
@@ -215,7 +216,8 @@ static bool closes_address(const struct dash *d, int key)
 
 static bool take_key(struct dash *d, int key)
 {
-	const struct action *a = action_of_key(d, key);
+	bool continues = key == KEYS_ENTER && lesson_is_shown(d) && !d->help && d->lesson->page == PAGE_RECAP;
+	const struct action *a = continues ? action_named(d, SLICE("move-on")) : action_of_key(d, key);
 	bool had_menu = d->menu.items;
 	if (closes_address(d, key))
 		return true;

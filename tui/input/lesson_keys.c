@@ -38,9 +38,10 @@ static int run_editor(struct dash *d, struct err *e)
 
 void lesson_key_edit(struct dash *d, const char *arg)
 {
+	const struct lesson *l = d->lesson;
 	(void)arg;
-	if (d->lesson->page == PAGE_PART && d->lesson->due >= 0) /* for an editor that opens in another window */
-		lesson_turn_to_step(d, d->lesson->step);
+	if (l->page == PAGE_PART && l->due >= 0 && lesson_step_is_open(l, l->step))
+		lesson_turn_to_step(d, l->step); /* for an editor that opens in another window */
 	lend_terminal(d, run_editor);
 }
 
@@ -56,8 +57,8 @@ static int run_shell(struct dash *d, struct err *e)
 	lesson_wrap(d, width);
 	struct lesson_window window = { .style = grid_style(width, d->ascii), .top = d->scroll, .height = l->height };
 	if (l->page == PAGE_STEP)
-		window.text = l->steps.step[l->step].text;
-	else if (!lesson_shows_results(l) && l->page != PAGE_SDK)
+		window.text = lesson_step_is_open(l, l->step) ? l->steps.step[l->step].text : SLICE_NONE;
+	else if (!lesson_shows_results(l) && l->page != PAGE_SDK && l->page != PAGE_RECAP)
 		window.text = l->text;
 	struct pinned_note note = { "Type `exit` to return to the lesson.", print_commands, &window };
 	return study_shell(&l->study, &note, e);
@@ -91,14 +92,57 @@ static bool has_steps(struct dash *d)
 	return d->lesson->steps.n > 0;
 }
 
+/* On a step's page, the first closed step from there on. Otherwise, the one that the learner is working on. */
+static int step_asked_for(const struct lesson *l)
+{
+	for (int step = l->step; l->page == PAGE_STEP && step < l->steps.n; step++)
+		if (!lesson_step_is_open(l, step))
+			return step;
+	return l->due < 0 || l->steps.step[l->step].last == l->due ? l->step : l->reached;
+}
+
 void lesson_key_step(struct dash *d, const char *arg)
 {
-	const struct lesson *l = d->lesson;
+	struct err e;
 	(void)arg;
 	if (!has_steps(d))
 		return;
-	bool is_due = l->due < 0 || l->steps.step[l->step].last == l->due;
-	lesson_turn_to_step(d, is_due ? l->step : l->reached);
+	lesson_turn_to_step(d, step_asked_for(d->lesson));
+	if (lesson_open_step(d->lesson, d->lesson->step, &e) != 0)
+		dash_say(d, true, "the step is open only for now: %s", e.text);
+}
+
+void lesson_key_all_steps(struct dash *d, const char *arg)
+{
+	struct lesson *l = d->lesson;
+	struct err e;
+	(void)arg;
+	if (!has_steps(d))
+		return;
+	struct choice c = road_read_choice(&l->study.w);
+	c.steps_open = l->steps_open = !l->steps_open;
+	d->guide_w = 0;
+	if (choice_write(&l->study.w, &c, &e) != 0)
+		dash_say(d, true, "that applies only to this part: %s", e.text);
+	else
+		dash_say(d, false, "%s", c.steps_open ? "The steps of every lab stay open. W takes that back." :
+			"From stage 3 on, a step stays closed until you open it with w.");
+}
+
+void lesson_key_short_route(struct dash *d, const char *arg)
+{
+	struct study *s = &d->lesson->study;
+	struct err e = { "the short route is offered after echo; see `dlab help next`" };
+	(void)arg;
+	if (!d->home.next.road.offers_short_route || road_choose_route(&s->w, true, &e) != 0) {
+		dash_say(d, true, "%s", e.text);
+		return;
+	}
+	home_read(&d->home);
+	if (d->home.next.road.lab)
+		study_go_to_lab(s, d->home.next.road.lab);
+	lesson_tick(d);
+	dash_say(d, false, "You are on the short route. `dlab next --route whole` leaves it.");
 }
 
 /* From another page, it only turns to the step. */
@@ -205,7 +249,9 @@ void lesson_key_move_on(struct dash *d, const char *arg)
 	struct study *s = &d->lesson->study;
 	bool may_leave = s->state == STUDY_IDLE || (s->state == STUDY_RUNNING && s->mode == TEST_ALL);
 	(void)arg;
-	if (s->state != STUDY_PASSED && (!may_leave || study_open_test(s))) {
+	if (d->lesson->page == PAGE_RECAP) {
+		lesson_turn_to(d, d->lesson->tab);
+	} else if (s->state != STUDY_PASSED && (!may_leave || study_open_test(s))) {
 		dash_say(d, true, "%s", s->state == STUDY_RUNNING || s->state == STUDY_DUE ? LESSON_STILL_RUNNING :
 			"this part has not passed yet; ] shows the next part, and H the other labs");
 	} else if (!s->next.lab) {
@@ -356,20 +402,26 @@ int lesson_footer(struct dash *d, struct lesson_key out[LESSON_FOOTER_MAX])
 	bool has_passed = state == STUDY_PASSED || (state == STUDY_IDLE && !study_open_test(&l->study));
 	bool has_failed = state == STUDY_FAILED || lesson_has_earlier_failure(l);
 	bool has_run = (has_failed || state == STUDY_PASSED) && run_to_open(d) && *run_to_open(d);
+	bool has_next = on_step && l->step + 1 < l->steps.n;
+	bool next_is_closed = has_next && !lesson_step_is_open(l, l->step + 1);
 	bool is_revisit = state == STUDY_IDLE && study_lab_passes(&l->study);
 	bool has_use = guide_section(buf_as_slice(&l->source), LESSON_USE_IT).n > 0;
 	const char *onward = l->study.next.lab == l->lab ? "next part" : is_revisit ? "current lab" : "next lab";
 	const struct { struct lesson_key key; bool works; } keys[] = {
 		{ { 'n', "n", "next match" }, searches },
 		{ { KEYS_ESC, "Esc", "end search" }, searches },
+		{ { KEYS_ENTER, "Enter", "continue" }, l->page == PAGE_RECAP },
+		{ { 'w', "w", "open step" }, on_step && !lesson_step_is_open(l, l->step) },
 		{ { 'm', "m", "measure" }, l->page == PAGE_SPEED },
 		{ { ' ', "space", "more" }, d->scroll + l->height < l->lines[l->page] },
 		{ { ']', "]", "next part" }, is_revisit && l->part + 1 < l->study.parts_n },
 		{ { 'u', "u", "use it" }, is_revisit && l->part + 1 == l->study.parts_n && has_use },
 		{ { 'n', "n", onward }, has_passed && l->study.next.lab && !searches },
+		{ { 'R', "R", "short route" }, has_passed && d->home.next.road.offers_short_route },
 		{ { 'e', "e", "edit" }, !has_passed },
 		{ { 'h', "h", "hint" }, on_result && has_failed },
-		{ { KEYS_RIGHT, "Right", "next step" }, on_step && l->step + 1 < l->steps.n },
+		{ { 'w', "w", "next step" }, has_next && lesson_step_is_open(l, l->step) && next_is_closed },
+		{ { KEYS_RIGHT, "Right", "next step" }, has_next && !next_is_closed },
 		{ { KEYS_TAB, "Tab", tab_names[tab_beside(l, 1)] }, true },
 		{ { 'c', "c", "my cluster" }, state != STUDY_BROKEN },
 		{ { 'o', "o", "open run" }, on_result && has_run },

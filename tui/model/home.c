@@ -27,7 +27,7 @@ static struct progress *progress_here(struct home *h)
 	return p;
 }
 
-static void read_lab(struct home_lab *h, struct progress *p, struct arena *arena)
+static void read_lab(struct home_lab *h, const struct road *road, struct progress *p, struct arena *arena)
 {
 	struct err ignored;
 	int points = p ? progress_lab_points(p, h->lab, &ignored) : 0;
@@ -42,7 +42,7 @@ static void read_lab(struct home_lab *h, struct progress *p, struct arena *arena
 	h->elective = roadmap_is_elective(h->lab);
 	h->done = road_is_done(h->lab, p);
 	struct buf unmet = BUF_EMPTY;
-	road_print_unmet(&unmet, h->lab, p);
+	road_print_unmet(&unmet, road, h->lab, p);
 	shorten_copy(h->unmet, sizeof h->unmet, buf_as_slice(&unmet));
 	buf_done(&unmet);
 	for (const struct test *t = h->lab->tests; t->id; t++) {
@@ -66,7 +66,7 @@ void home_read(struct home *h)
 	arena_init(&arena);
 	for (const struct lab *l = NULL; h->n < HOME_LABS && (l = roadmap_after(l));) {
 		h->lab[h->n].lab = l;
-		read_lab(&h->lab[h->n++], p, &arena);
+		read_lab(&h->lab[h->n++], &h->next.road, p, &arena);
 	}
 	for (size_t i = 0; course_followed() && i < course_followed()->n; i++)
 		h->standing[i] = standing_of(&course_followed()->assignments[i], p);

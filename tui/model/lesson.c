@@ -19,6 +19,8 @@ void lesson_free(struct lesson *l)
 	study_close(&l->study);
 	buf_done(&l->hint);
 	buf_done(&l->source);
+	buf_done(&l->shown);
+	json_decref(l->opened);
 	free(l->checks);
 	json_decref(l->verdict);
 	experiment_done(&l->experiment);
@@ -98,6 +100,7 @@ static void read_lesson(struct dash *d)
 	if (lesson_for_terminal(l->study.lab, &view, &l->source, &e) != 0)
 		buf_printf(&l->source, "%s\n", e.text);
 	lesson_steps_read(&l->steps, slice_of(buf_cstr(&l->source)), l->study.lab, part);
+	lesson_remove_closed_steps(l);
 	lesson_list_checks(l);
 	if (l->step < l->steps.n && l->due < l->steps.n)
 		return;
@@ -143,6 +146,7 @@ static void begin_part(struct dash *d)
 	int lab = home_find(&d->home, l->lab->id);
 	home_choose(&d->home, lab);
 	recall_failure(l, &d->home.failure);
+	lesson_read_opened(l);
 	read_lesson(d);
 	lesson_advance(l);
 	lesson_turn_to(d, PAGE_PART);
@@ -153,6 +157,10 @@ static void begin_part(struct dash *d)
 		dash_say(d, false, "You have finished this lab. [ and ] move between its parts.");
 	else if (is_new_lab && lab >= 0 && *d->home.lab[lab].unmet)
 		dash_say(d, false, "Prerequisites not done yet: %s.", d->home.lab[lab].unmet);
+	else if (is_new_lab && d->home.next.road.offers_short_route)
+		dash_say(d, false, "If you know the basics, press R for the short route to Raft.");
+	else if (is_new_lab && d->home.next.road.ends_short_route)
+		dash_say(d, false, "The short route is done. This is the first lab that it skipped; H shows all.");
 }
 
 static bool shows_demo_or_live_run(const struct dash *d)
@@ -190,10 +198,12 @@ static bool due_step_needs_code(const struct lesson *l)
 }
 
 /* A save that completes a step fails a test whose code is not written yet. So it leads to the next step, and not to
- * that verdict, unless the verdict cites a rule of the steps just written. */
+ * that verdict, unless the verdict cites a rule of the steps just written, or the learner wrote them unopened. */
 static bool failure_is_expected(const struct lesson *l)
 {
 	if (l->study.state != STUDY_FAILED || l->achieved < 0 || l->due < 0 || lesson_needs_repair(l))
+		return false;
+	if (!lesson_step_is_open(l, l->achieved))
 		return false;
 	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
 		if (c->step >= l->achieved && c->step < l->due && lesson_check_result(l, c) == RESULT_FAILED)
@@ -357,7 +367,7 @@ void lesson_wrap(struct dash *d, int width)
 	struct lesson_view view = lesson_view_here();
 	struct style style = grid_style(width, d->ascii);
 	read_lesson(d);
-	struct slice all = buf_as_slice(&l->source), section = part ? guide_part(all, part->id) : SLICE_NONE;
+	struct slice all = slice_of(buf_cstr(&l->shown)), section = part ? guide_part(all, part->id) : SLICE_NONE;
 	find_demo(l, section);
 	d->guide.n = 0;
 	d->guide_w = width;
@@ -366,6 +376,8 @@ void lesson_wrap(struct dash *d, int width)
 		lesson_follow_tests(d);
 	else if (l->page == PAGE_SDK)
 		print_sdk(&d->guide, &view, &style);
+	else if (l->page == PAGE_RECAP)
+		lesson_print_recap(&d->guide, d, &style);
 	else
 		markdown_print(&d->guide, l->text = text_of_page(l, &view, all, section), &style, width);
 }

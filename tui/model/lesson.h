@@ -15,7 +15,7 @@
 
 enum lesson_page {
 	PAGE_PART, PAGE_STEP, PAGE_RESULT, /* the tabs */
-	PAGE_DETAILS, PAGE_WHOLE, PAGE_PROTOCOL, PAGE_USE_IT, PAGE_SPEED, PAGE_SDK, PAGE_COUNT
+	PAGE_DETAILS, PAGE_WHOLE, PAGE_PROTOCOL, PAGE_USE_IT, PAGE_SPEED, PAGE_SDK, PAGE_RECAP, PAGE_COUNT
 };
 enum { LESSON_TABS = PAGE_RESULT + 1, LESSON_FOOTER_MAX = 5 };
 
@@ -43,9 +43,12 @@ struct lesson {
 	char go_to[96];         /* the next drawing scrolls to the line that begins so; or "" */
 	struct buf hint;        /* owned; Markdown */
 	struct buf source;      /* owned; the whole lesson, as lesson_wrap last read it */
-	struct slice text;      /* borrowed from `source`; of the last page that showed a section of it */
+	struct buf shown;       /* owned; the same without the closed steps */
+	struct slice text;      /* borrowed from `shown`; of the last page that showed a section of it */
 
 	struct lesson_steps steps;   /* borrowed from `source` */
+	json_t *opened;              /* owned; has a key for each of the lab's steps that the learner has opened */
+	bool steps_open;             /* the learner's preference (choice.h) */
 	struct lesson_check *checks; /* owned; in the order of the tests, each after its marks */
 	int checks_n;
 	int step;               /* the one on its page */
@@ -56,6 +59,8 @@ struct lesson {
 	int due_before;         /* `due` before that round */
 	const struct test *failed; /* the lab's latest failure, perhaps from before the screen was opened; or NULL */
 	json_t *verdict;        /* owned; of that failure; or NULL */
+
+	int days_away;          /* for the recap */
 
 	struct experiment experiment; /* owned */
 	struct own_cluster cluster;
@@ -115,6 +120,22 @@ bool lesson_has_earlier_failure(const struct lesson *);
 /* The rule that the failure cites; 0: none. */
 int lesson_cited_rule(const struct lesson *);
 
+/* Try it first: closed_steps.c. From stage 3 on, the screen shows nothing of a step until the learner opens it. */
+
+/* Reads the preference, and which of the lab's steps were opened. */
+void lesson_read_opened(struct lesson *);
+bool lesson_step_is_open(const struct lesson *, int step);
+/* An error if that cannot be remembered. The step is open even then. */
+int lesson_open_step(struct lesson *, int step, struct err *);
+/* Makes `shown` from `source`. */
+void lesson_remove_closed_steps(struct lesson *);
+
+/* Coming back: lesson_recap.c. */
+
+/* Turns to the recap if the learner has run no test and seen no recap for some days. */
+void lesson_recap_if_due(struct dash *);
+void lesson_print_recap(struct buf *, const struct dash *, const struct style *);
+
 /* The pages that follow the tests: lesson_pages.c. Each adds what is optional only if all of it fits in `rows`. */
 void lesson_print_step(struct buf *, const struct dash *, const struct style *, int rows);
 void lesson_print_result(struct buf *, const struct dash *, const struct style *, int rows);
@@ -132,6 +153,8 @@ void lesson_key_answer(struct dash *, const char *arg);
 void lesson_key_failure(struct dash *, const char *arg);
 void lesson_key_full_run(struct dash *, const char *arg);
 void lesson_key_step(struct dash *, const char *arg);
+void lesson_key_all_steps(struct dash *, const char *arg);
+void lesson_key_short_route(struct dash *, const char *arg);
 void lesson_key_previous_step(struct dash *, const char *arg);
 void lesson_key_next_step(struct dash *, const char *arg);
 void lesson_key_move_on(struct dash *, const char *arg);

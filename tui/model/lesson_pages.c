@@ -54,6 +54,12 @@ static void print_check(struct buf *b, const struct lesson *l, const struct less
 static void print_step_text(struct buf *b, const struct lesson *l, const struct style *s)
 {
 	size_t start = b->n;
+	if (!lesson_step_is_open(l, l->step)) {
+		study_print_line(b, s, "", "Step %d is closed, so that you can try it first. The lesson's contract has all "
+			"that the tests demand.", l->step + 1);
+		study_print_line(b, s, s->bold, "Press w to open this step, or W to keep all steps open.");
+		return;
+	}
 	markdown_print(b, l->steps.step[l->step].text, s, s->width);
 	while (b->n > start + 1 && b->s[b->n - 1] == '\n' && b->s[b->n - 2] == '\n')
 		b->n--;
@@ -171,7 +177,7 @@ static void print_follow_ups(struct buf *b, const struct lesson *l, const struct
 	if (l->due >= 0 && !lesson_needs_repair(l)) {
 		int step = l->steps.step[l->step].last == l->due ? l->step : l->reached;
 		print_place(&place, l, step, s);
-		if (step == l->step)
+		if (step == l->step && lesson_step_is_open(l, step))
 			print_step_text(&text, l, s);
 	}
 	if (l->study.state == STUDY_FAILED)
@@ -226,6 +232,17 @@ static void offer_extras(struct buf *b, const struct lesson *l, const struct sty
 		study_print_line(b, s, s->bold, "Press u to use what you built.");
 }
 
+static void offer_route(struct buf *b, const struct dash *d, const struct style *s)
+{
+	const struct road *r = &d->home.next.road;
+	if (r->before != d->lesson->lab || d->lesson->study.state != STUDY_PASSED)
+		return;
+	if (r->offers_short_route)
+		study_print_line(b, s, s->bold, "If you know the basics, press R instead for the short route to Raft.");
+	else if (r->ends_short_route)
+		study_print_line(b, s, "", SHORT_ROUTE_END);
+}
+
 void lesson_print_result(struct buf *b, const struct dash *d, const struct style *s, int rows)
 {
 	const struct lesson *l = d->lesson;
@@ -235,6 +252,7 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 		buf_char(b, '\n');
 	}
 	print_outcome(b, l, s, DETAIL_BRIEF);
+	offer_route(b, d, s);
 	offer_extras(b, l, s);
 	if (state == STUDY_PASSED) {
 		print_invitation(b, l, s);

@@ -121,12 +121,13 @@ bool lesson_has_regressed(const struct lesson *l)
 }
 
 /* No run can show that a step before the end of its group is written, so a save stands for it, unless the save breaks
- * a test that the step names. A learner who has turned back to such a step is still working on it. */
+ * a test that the step names. A learner who has turned back to such a step is still working on it, and one who has not
+ * opened it is not following the steps. */
 static bool save_ends_step(const struct lesson *l)
 {
 	if (!l->study.after_save || l->step < l->reached || l->step >= l->due || lesson_needs_repair(l))
 		return false;
-	return !l->failed || !lesson_step_requires(&l->steps, l->step, l->failed);
+	return lesson_step_is_open(l, l->step) && (!l->failed || !lesson_step_requires(&l->steps, l->step, l->failed));
 }
 
 static bool part_has_ever_passed(const struct lesson *l)

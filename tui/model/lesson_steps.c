@@ -107,20 +107,26 @@ static bool ends_group(const struct lesson_steps *steps, int step, const struct 
 	return false;
 }
 
-static void split_steps(struct lesson_steps *out, struct slice text)
+void lesson_steps_split(struct lesson_steps *out, struct slice text)
 {
 	struct lesson_step *step = NULL;
+	struct slice part = SLICE_NONE;
+	int number = 0;
 	bool fenced = false, in_steps = false, has_item = false;
 	while (text.n) {
 		struct slice line = guide_take_line(&text, &fenced);
 		bool is_item = !fenced && begins_item(line);
+		if (!fenced && slice_starts_with(line, "## ")) {
+			part = guide_part_named(line);
+			number = 0;
+		}
 		if (!fenced && slice_starts_with(line, "##")) {
 			in_steps = slice_starts_with(line, "### " LESSON_STEPS "\n");
 			step = NULL;
 		} else if (in_steps && (step || *line.s != '\n')) {
 			if ((!step || (is_item && has_item)) && out->n < LESSON_STEPS_MAX) {
 				step = &out->step[out->n++];
-				*step = (struct lesson_step){ .text.s = line.s };
+				*step = (struct lesson_step){ .text.s = line.s, .part = part, .number = ++number };
 				has_item = false;
 			}
 			if (!step)
@@ -136,7 +142,7 @@ void lesson_steps_read(struct lesson_steps *out, struct slice lesson, const stru
 {
 	struct slice section = part ? guide_part(lesson, part->id) : SLICE_NONE;
 	struct lesson_steps all = { .n = 0 };
-	split_steps(&all, section.n ? section : lesson);
+	lesson_steps_split(&all, section.n ? section : lesson);
 	out->n = 0;
 	for (int i = 0, first = 0; i < all.n; i++) {
 		bool ends = ends_group(&all, i, lab, part);

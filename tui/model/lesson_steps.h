@@ -15,6 +15,8 @@ enum { LESSON_STEPS_MAX = 40 };
 struct lesson_step {
 	struct slice text;  /* the list item, and the folds and prose up to the next; the first also has the introduction */
 	struct slice title; /* its emphasized first words; may be empty */
+	struct slice part;  /* the id of the part whose section has it; empty if it is in none */
+	int number;         /* among the steps of that section, from 1 */
 	int first, last;    /* the indexes of its group's steps */
 };
 
@@ -23,6 +25,8 @@ struct lesson_steps {
 	int n;
 };
 
+/* Appends all steps of a text, without their groups. */
+void lesson_steps_split(struct lesson_steps *, struct slice text);
 /* The tests that belong to no part (NULL), or to a part without a section, get the steps of any part that name them. */
 void lesson_steps_read(struct lesson_steps *, struct slice lesson, const struct lab *, const struct part *);
 /* The last step of the test's group, or of its mark's unless that is NULL; -1 if the lesson does not say. */

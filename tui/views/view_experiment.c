@@ -65,7 +65,7 @@ static void print_step(struct buf *b, const struct lesson *l, int step)
 		return;
 	struct slice title = l->steps.step[step - 1].title;
 	buf_printf(b, " Step %d", step);
-	if (title.n)
+	if (title.n && lesson_step_is_open(l, step - 1))
 		buf_printf(b, " (%.*s)", SLICE_ARG(title));
 	bool lacks_earlier = l->due >= 0 && l->due + 1 < step;
 	buf_printf(b, " makes the difference%s.", lacks_earlier ? ", once the earlier steps work" : "");

@@ -114,6 +114,7 @@ static int draw_steps(const struct lesson *l, struct grid *g, struct rect r, int
 {
 	for (int i = 0; i < l->steps.n; i++, y++) {
 		struct slice title = l->steps.step[i].title.n ? l->steps.step[i].title : slice_of("Build it");
+		title = lesson_step_is_open(l, i) ? title : slice_of("(closed)");
 		struct buf name = BUF_EMPTY;
 		buf_printf(&name, "%d. ", i + 1);
 		for (size_t k = 0; k < title.n; k++)

@@ -257,6 +257,8 @@ static void print_roadmap(struct view *v, const struct workspace *w, struct err 
 	road_find(&road, w, v->progress);
 	if (road.lab)
 		printf(" Next: %s. `dlab next` shows your next step.", road.lab->id);
+	if (road_is_on_short_route(w, v->progress))
+		printf("\nThe labs of your short route come first: " SHORT_ROUTE ".");
 	printf("\n`dlab list LAB` shows a lab's tests. `dlab next LAB` starts any lab.\n");
 }
 

@@ -5,6 +5,7 @@
 #include "changes.h"
 #include "cmd.h"
 #include "course_view.h"
+#include "file_list.h"
 #include "next_commands.h"
 #include "standing.h"
 #include "style.h"
@@ -36,12 +37,13 @@ static void print_folded(const struct style *s, const char *colour, char *text)
 	free(text);
 }
 
-static void print_place(const struct lab *lab, struct progress *p, const struct style *s)
+static void print_place(const struct road *r, struct progress *p, const struct style *s)
 {
+	const struct lab *lab = r->lab;
 	struct buf unmet = BUF_EMPTY;
 	if (roadmap_is_elective(lab))
 		print_folded(s, "", xasprintf("%s is an elective.", lab->id));
-	if (road_print_unmet(&unmet, lab, p))
+	if (road_print_unmet(&unmet, r, lab, p))
 		print_folded(s, s->yellow, xasprintf("Prerequisites not done yet: %s. You can go ahead, but the lesson builds on "
 			"them.", buf_cstr(&unmet)));
 	buf_done(&unmet);
@@ -52,6 +54,8 @@ static void print_next(const struct road *r, struct progress *p, const struct st
 	const char *lab = r->lab->id;
 	if (r->before && !r->begun)
 		print_folded(s, s->green, xasprintf("%s is done.", r->before->id));
+	if (r->ends_short_route)
+		print_folded(s, s->green, xstrdup(SHORT_ROUTE_END));
 	print_folded(s, s->bold, xasprintf("Now: test \"%s\" of %s: %s.", r->test->id, lab, r->test->title));
 	if (r->part)
 		print_folded(s, "", xasprintf("Part \"%s\": %s.", r->part->id, r->part->title));
@@ -60,7 +64,7 @@ static void print_next(const struct road *r, struct progress *p, const struct st
 			"that run passes.", (unsigned long long)r->violation.seed, r->rule));
 	else if (r->tried)
 		print_folded(s, s->red, xasprintf("It failed last time%s%s.", *r->rule ? ", on this check: " : "", r->rule));
-	print_place(r->lab, p, s);
+	print_place(r, p, s);
 	if (r->assignment) {
 		struct buf terms = BUF_EMPTY;
 		standing_print(&terms, r->assignment, p);
@@ -80,6 +84,14 @@ static void mention_promoted(const struct workspace *w, const struct road *r, st
 	}
 }
 
+static void mention_route(const struct workspace *w, const struct road *r, struct progress *p, const struct style *s)
+{
+	if (r->offers_short_route)
+		print_folded(s, "", xstrdup("If you know the basics, `dlab next --route short` goes straight to Raft."));
+	else if (road_is_on_short_route(w, p))
+		print_folded(s, s->dim, xstrdup("You are on the short route. `dlab next --route whole` leaves it."));
+}
+
 /* 0, or an exit status after printing. */
 static int choose(struct workspace *w, const struct lab *lab)
 {
@@ -93,6 +105,7 @@ static int choose(struct workspace *w, const struct lab *lab)
 			lab->id);
 	struct progress *progress = progress_look(w->state, &e);
 	struct choice choice = road_choice(w, progress);
+	choice.short_route = road_is_on_short_route(w, progress);
 	if (road_is_practice(lab, progress))
 		choice.working = lab;
 	else
@@ -101,13 +114,34 @@ static int choose(struct workspace *w, const struct lab *lab)
 	return choice_write(w, &choice, &e) == 0 ? 0 : cmd_world(&e);
 }
 
+/* Likewise. */
+static int choose_route(struct workspace *w, bool is_short)
+{
+	struct err e;
+	if (!w->doc)
+		return cmd_usage(&cmd_next, "this is no workspace; create one with `dlab new my-labs`");
+	if (course_followed() || workspace_is_mit(w->doc))
+		return cmd_usage(&cmd_next, "--route does not apply: your course sets the order of its labs");
+	for (const struct lab *lab = NULL; is_short && (lab = roadmap_after(lab));)
+		if (roadmap_is_on_short_route(lab) && workspace_need_lab(w, lab, &e) != 0)
+			return cmd_world(&e);
+	return road_choose_route(w, is_short, &e) == 0 ? 0 : cmd_world(&e);
+}
+
+struct options {
+	const char *mode, *route; /* or NULL */
+};
+
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
-	const char **mode = ctx;
-	(void)value;
-	if (*mode && strcmp(*mode, o->name) != 0)
+	struct options *x = ctx;
+	if (strcmp(o->name, "route") == 0) {
+		x->route = value;
+		return word_in(value, o->choices) ? 0 : cmd_usage(&cmd_next, "--route takes short or whole, not \"%s\"", value);
+	}
+	if (x->mode && strcmp(x->mode, o->name) != 0)
 		return cmd_usage(&cmd_next, "choose either --challenge or --guided");
-	*mode = o->name;
+	x->mode = o->name;
 	return 0;
 }
 
@@ -188,6 +222,7 @@ static int show(struct workspace *w, const struct lab *chosen)
 		if (workspace_is_challenge(w->doc) && !(road.assignment && road.assignment->challenge))
 			print_folded(&style, style.dim, xstrdup("Challenge mode: the design is yours. `dlab next --guided` turns the "
 				"steps on."));
+		mention_route(w, &road, progress, &style);
 		mention_promoted(w, &road, progress, &style);
 	}
 	progress_close(progress);
@@ -200,8 +235,8 @@ static int run(int argc, char **argv)
 	struct workspace w;
 	struct err e;
 	const struct lab *lab = NULL;
-	const char *mode = NULL;
-	int rc = cmd_parse(&cmd_next, argc, argv, &words, take_option, (void *)&mode);
+	struct options o = { NULL, NULL };
+	int rc = cmd_parse(&cmd_next, argc, argv, &words, take_option, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 1 || words.after)
@@ -210,7 +245,9 @@ static int run(int argc, char **argv)
 		return EXIT_USAGE;
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_next, "%s", e.text);
-	rc = mode ? set_mode(&w, strcmp(mode, "challenge") == 0) : 0;
+	rc = o.route ? choose_route(&w, strcmp(o.route, "short") == 0) : 0;
+	if (rc == 0 && o.mode)
+		rc = set_mode(&w, strcmp(o.mode, "challenge") == 0);
 	if (rc == 0 && lab && w.doc)
 		rc = choose(&w, lab);
 	if (rc == 0)
@@ -220,6 +257,8 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
+	{ .name = "route", .value = "ROUTE", .choices = "short whole",
+	  .help = "short: take raft and raft-kv right after echo; whole: the main path in order" },
 	{ .name = "challenge", .help = "turn challenge mode on: lessons and new starters give no steps" },
 	{ .name = "guided", .help = "turn challenge mode off" },
 	{ 0 },
@@ -227,14 +266,14 @@ static const struct cmd_option options[] = {
 
 const struct command cmd_next = {
 	.name = "next",
-	.arguments = "[LAB] [--challenge | --guided]",
+	.arguments = "[LAB] [--route ROUTE] [--challenge | --guided]",
 	.summary = "Show your next step, or go to another lab",
 	.help = "Shows the first test of your current lab that you have not passed, the part of the lesson that covers it,\n"
 		"and the commands to run. The current lab is the unfinished one that you tested last, or else the next on\n"
 		"the main path. The electives follow the main path.\n"
 		"With LAB, makes that lab your current one, names its unmet prerequisites, and adds its starter if the\n"
 		"workspace lacks it. After an elective you return to the main path. After any other lab, the main path\n"
-		"continues from there, and the labs that you skipped come at its end.\n"
+		"continues from there, and the labs that you skipped come at its end. The short route keeps its place.\n"
 		"A finished lab does not become current again; `dlab open LAB --lesson` reopens it.\n"
 		"`dlab list` shows the whole roadmap, and `dlab plan` makes a study schedule.",
 	.completes = "@labs",

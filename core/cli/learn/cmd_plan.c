@@ -224,6 +224,8 @@ static void print_weeks(struct weeks *w, struct buf *b)
 		(int)w->options->months, w->n, from.tm_mday, month, ceil(w->hours));
 	if (!w->plan->everything)
 		buf_str(b, "\nThis plan follows the main path. `dlab plan --all` adds the electives and any labs you skipped.\n");
+	if (w->plan->short_route)
+		buf_str(b, "\nThe labs of your short route come first.\n");
 	if (w->plan->unlisted)
 		buf_printf(b, "\nIt leaves out %u lab%s that this workspace lacks. `dlab new . --add` adds what is missing.\n",
 			w->plan->unlisted, w->plan->unlisted == 1 ? "" : "s");

@@ -130,7 +130,7 @@ static void print_page(void)
 		{ "dlab.json", "The build and run commands for each lab in a workspace." },
 		{ ".dlab/progress.db", "Your test results and points." },
 		{ ".dlab/runs/", "Recorded runs, one file each, for `dlab replay`." },
-		{ ".dlab/hints.json", "Which hints were shown." },
+		{ ".dlab/hints.json", "Which hints and steps were shown." },
 	};
 	printf(".TH DLAB 1 \"\" \"dlab %s\" \"User Commands\"\n", DLAB_VERSION);
 	printf(".SH NAME\ndlab \\- a learning lab for distributed systems\n");

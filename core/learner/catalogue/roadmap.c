@@ -2,6 +2,7 @@
 
 #include "catalogue.h"
 #include "course_view.h"
+#include "file_list.h"
 #include "mit_course.h"
 
 enum track { MAIN_PATH, ELECTIVE, PROMOTED /* on the main path since 0.3.0; an elective before */ };
@@ -108,6 +109,11 @@ const struct lab *roadmap_after(const struct lab *last)
 bool roadmap_is_elective(const struct lab *lab)
 {
 	return !course_followed() && row_of(lab)->track == ELECTIVE;
+}
+
+bool roadmap_is_on_short_route(const struct lab *lab)
+{
+	return !course_followed() && word_in(lab->id, SHORT_ROUTE);
 }
 
 bool roadmap_is_promoted(const struct lab *lab)

@@ -8,11 +8,15 @@
 
 #include "lab.h"
 
+/* The short route, for a learner who knows the basics. Its lessons need no lab that it skips. */
+#define SHORT_ROUTE "echo raft raft-kv"
+
 enum { PREREQUISITES_MAX = 3 };
 
 /* The labs in course order, by stage and position. After NULL comes the first one, and NULL after the last. */
 const struct lab *roadmap_after(const struct lab *);
 bool roadmap_is_elective(const struct lab *);
+bool roadmap_is_on_short_route(const struct lab *);
 /* It is on the main path, but was an elective before 0.3.0. */
 bool roadmap_is_promoted(const struct lab *);
 /* The lab's i'th direct prerequisite; NULL after the last. */

@@ -28,6 +28,9 @@ struct choice choice_read(const struct workspace *w)
 		.postponed = catalogue_lab(json_get_string(doc, "postponed", "")),
 		.working = catalogue_lab(json_get_string(doc, "working", "")),
 		.former_path = json_get_int(doc, "path", 1) < PATH_EDITION,
+		.short_route = json_is_true(json_get(doc, "short_route")),
+		.steps_open = json_is_true(json_get(doc, "steps_open")),
+		.recap_s = json_get_int(doc, "recap", 0),
 	};
 	json_decref(doc);
 	free(path);
@@ -36,7 +39,7 @@ struct choice choice_read(const struct workspace *w)
 
 void choice_pick(struct choice *c, const struct lab *lab)
 {
-	bool is_detour = roadmap_is_elective(lab) || lab == c->postponed || course_followed();
+	bool is_detour = roadmap_is_elective(lab) || lab == c->postponed || c->short_route || course_followed();
 	c->working = NULL;
 	c->elective = is_detour ? lab : NULL;
 	c->start = is_detour ? c->start : lab;
@@ -51,6 +54,12 @@ int choice_write(const struct workspace *w, const struct choice *c, struct err *
 {
 	json_t *doc = json_pack("{s:i, s:s*, s:s*, s:s*, s:s*}", "path", PATH_EDITION, "start", id_of(c->start), "elective",
 		id_of(c->elective), "postponed", id_of(c->postponed), "working", id_of(c->working));
+	if (c->short_route)
+		json_object_set_new(doc, "short_route", json_true());
+	if (c->steps_open)
+		json_object_set_new(doc, "steps_open", json_true());
+	if (c->recap_s)
+		json_object_set_new(doc, "recap", json_integer(c->recap_s));
 	struct buf text = BUF_EMPTY;
 	char *path = choice_path(w);
 	json_print(&text, doc);

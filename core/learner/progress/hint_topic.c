@@ -195,7 +195,7 @@ int hint_memory_write(const struct workspace *w, const json_t *doc, struct err *
 	struct buf text = BUF_EMPTY;
 	json_print(&text, doc);
 	buf_char(&text, '\n');
-	int rc = file_replace(path, buf_as_slice(&text), e);
+	int rc = folder_make(w->state, e) == 0 ? file_replace(path, buf_as_slice(&text), e) : -1;
 	buf_done(&text);
 	free(path);
 	return rc;
@@ -272,6 +272,16 @@ int hint_memory_check(const struct workspace *w, const json_t *memory, struct er
 {
 	bool newer = json_get_int(memory, FORMAT_KEY, 1) > MEMORY_FORMAT;
 	return newer ? err_set(e, "%s/hints.json was written by a newer dlab. Upgrade dlab", w->state) : 0;
+}
+
+int hint_memory_note(const struct workspace *w, const struct lab *lab, const char *key, struct err *e)
+{
+	json_t *memory = hint_memory_read(w);
+	int rc = hint_memory_check(w, memory, e);
+	memory_set(memory, lab->id, key, 1);
+	rc = rc == 0 ? hint_memory_write(w, memory, e) : rc;
+	json_decref(memory);
+	return rc;
 }
 
 int hint_topic_load(struct topic *t, const struct workspace *w, const char *phase, struct err *e)

@@ -33,6 +33,8 @@ void hint_topic_done(struct topic *t);
 json_t *hint_memory_read(const struct workspace *w);
 int hint_memory_write(const struct workspace *w, const json_t *doc, struct err *e);
 int hint_memory_check(const struct workspace *w, const json_t *memory, struct err *e);
+/* Notes in the lab's memory that the learner has asked for this, such as a step of the lesson. */
+int hint_memory_note(const struct workspace *w, const struct lab *, const char *key, struct err *e);
 const struct hints *hint_next_section(const json_t *memory, const struct topic *t);
 /* Returns the level that was asked for, or the one after the last that was seen, and notes it as seen. */
 int hint_take_level(json_t *memory, const struct topic *t, const struct hints *h, int64_t asked);

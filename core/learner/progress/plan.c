@@ -35,13 +35,13 @@ static double hours_of(const char *home, const struct lab *lab)
 }
 
 struct share {
-	unsigned points;
+	unsigned points, unearned;
 	bool open; /* some test of it has not passed */
 };
 
 static struct share share_of(const struct lab *lab, const struct part *part, struct progress *p)
 {
-	struct share s = { 0, false };
+	struct share s = { .open = false };
 	struct arena arena;
 	struct err ignored;
 	arena_init(&arena);
@@ -52,50 +52,56 @@ static struct share share_of(const struct lab *lab, const struct part *part, str
 		if (p)
 			progress_find(p, lab->id, t->id, &arena, &row, &ignored);
 		s.points += t->points;
+		s.unearned += row.passes == 0 ? t->points : 0;
 		s.open |= row.passes == 0;
 	}
 	arena_done(&arena);
 	return s;
 }
 
+static unsigned earned_in(const struct lab *lab, struct progress *p)
+{
+	int points = p ? progress_lab_points(p, lab, &(struct err){ "" }) : 0;
+	return points > 0 ? (unsigned)points : 0;
+}
+
+/* `left` is what the lab can still add to the score, which is less than its open tests' points if some were kept. */
 static void add_part(struct plan *plan, const struct lab *lab, const struct part *part, struct progress *p,
-	double hours)
+	double hours, unsigned *left)
 {
 	struct share s = share_of(lab, part, p);
+	unsigned gain = s.unearned < *left ? s.unearned : *left;
+	*left -= gain;
 	bool opens = plan->n == 0 || plan->tasks[plan->n - 1].lab != lab;
 	if (s.open)
 		add(plan, (struct task){ .kind = TASK_PART, .stage = lab->stage, .lab = lab, .part = part, .opens = opens,
-			.points = s.points, .hours = hours * s.points / catalogue_points(lab) });
-	else
-		plan->done += s.points;
+			.points = gain, .hours = hours * s.points / catalogue_points(lab) });
 }
 
 static void add_lab(struct plan *plan, const char *home, const struct lab *lab, struct progress *p)
 {
-	struct road road;
-	if (!road_find_in(&road, lab, p)) {
-		plan->done += catalogue_points(lab);
+	if (road_is_done(lab, p))
 		return;
-	}
+	unsigned left = catalogue_points(lab) - earned_in(lab, p);
 	double hours = hours_of(home, lab);
 	for (const struct part *part = NULL; (part = catalogue_next_part(lab, part));)
-		add_part(plan, lab, part, p, hours);
-	add_part(plan, lab, NULL, p, hours);
+		add_part(plan, lab, part, p, hours, &left);
+	add_part(plan, lab, NULL, p, hours, &left);
 }
 
 /* Which labs a plan has. */
 struct scope {
 	const struct workspace *workspace;
 	struct choice choice;
-	bool everything;
-	bool postponed; /* only the postponed lab */
+	enum leg first, last;
+	const struct scope *later; /* has the reading and the project of a stage that is open in both; or NULL */
 };
 
 static const struct lab *next_lab(const struct scope *s, const struct lab *lab)
 {
 	while ((lab = roadmap_after(lab))) {
 		enum leg leg = road_leg(s->workspace, &s->choice, lab);
-		if (s->postponed ? leg == LEG_POSTPONED : leg <= LEG_AHEAD || (s->everything && leg != LEG_NONE))
+		if (leg >= s->first && leg <= s->last)
 			break;
 	}
 	return lab;
@@ -115,7 +121,7 @@ static void add_stages(struct plan *plan, const char *home, const struct scope *
 	const struct lab *lab = next_lab(scope, NULL);
 	while (lab) {
 		int stage = lab->stage;
-		bool open = is_open(scope, stage, p);
+		bool open = is_open(scope, stage, p) && !(scope->later && is_open(scope->later, stage, p));
 		const struct lab *last = lab;
 		if (open)
 			add(plan, (struct task){ .kind = TASK_READ, .stage = stage, .hours = HOURS_TO_READ });
@@ -123,7 +129,7 @@ static void add_stages(struct plan *plan, const char *home, const struct scope *
 			add_lab(plan, home, lab, p);
 			last = lab;
 		}
-		bool is_capstone = scope->everything && stage == CAPSTONE_STAGE;
+		bool is_capstone = scope->last == LEG_ELECTIVE && stage == CAPSTONE_STAGE;
 		if (open)
 			add(plan, (struct task){ .kind = TASK_PROJECT, .stage = stage, .lab = last, .is_capstone = is_capstone,
 				.hours = is_capstone ? HOURS_FOR_CAPSTONE : HOURS_FOR_PROJECT });
@@ -136,14 +142,21 @@ int plan_make(struct plan *plan, const struct workspace *w, struct progress *p, 
 	char *home = dlab_home(e);
 	if (!home)
 		return -1;
-	struct scope scope = { .workspace = w, .choice = road_choice(w, p), .everything = everything };
-	struct scope last = { .workspace = w, .choice = scope.choice, .postponed = true };
-	scope.everything |= !is_open(&scope, 0, p) && !is_open(&last, 0, p);
-	plan->everything = scope.everything;
-	for (const struct lab *l = NULL; (l = roadmap_after(l));)
+	struct scope scope = { .workspace = w, .choice = road_choice(w, p), .last = LEG_AHEAD };
+	struct scope route = { .workspace = w, .choice = scope.choice, .last = LEG_SHORT_ROUTE, .later = &scope };
+	struct scope last = { .workspace = w, .choice = scope.choice, .first = LEG_POSTPONED, .last = LEG_POSTPONED };
+	plan->everything = everything || (!is_open(&scope, 0, p) && !is_open(&last, 0, p));
+	plan->short_route = road_is_on_short_route(w, p);
+	scope.first = plan->short_route ? LEG_AHEAD : scope.first;
+	scope.last = plan->everything ? LEG_ELECTIVE : scope.last;
+	for (const struct lab *l = NULL; (l = roadmap_after(l));) {
+		plan->done += earned_in(l, p);
 		plan->unlisted += road_leg(w, &scope.choice, l) == LEG_NONE && (everything || !roadmap_is_elective(l));
+	}
+	if (plan->short_route)
+		add_stages(plan, home, &route, p);
 	add_stages(plan, home, &scope, p);
-	if (!scope.everything)
+	if (!plan->everything)
 		add_stages(plan, home, &last, p);
 	free(home);
 	return 0;

@@ -17,7 +17,7 @@ struct task {
 	const struct part *part; /* NULL: the tests of no part */
 	bool opens;              /* the first one of its lab */
 	bool is_capstone;        /* of a project */
-	unsigned points;
+	unsigned points;         /* that are not earned yet */
 	double from, hours;      /* `from`: hours since the beginning of the plan */
 };
 
@@ -25,13 +25,14 @@ struct plan {
 	struct task *tasks; /* owned */
 	size_t n;
 	double hours;       /* of all */
-	unsigned done;      /* points of parts that have passed, and are left out */
+	unsigned done;      /* the learner's score */
 	unsigned unlisted;  /* labs that are left out because dlab.json does not list them */
 	bool everything;    /* it has the electives and the skipped labs too */
+	bool short_route;   /* it begins with the labs of that route */
 };
 
-/* Plans the main path from the learner's choice on, and the chosen elective. Plans every lab if `everything` is set, or
- * if those are done. The progress may be NULL. */
+/* Plans the main path from the learner's choice on, with the chosen elective and the short route. Plans every lab if
+ * `everything` is set, or if those are done. The progress may be NULL. */
 int plan_make(struct plan *, const struct workspace *, struct progress *, bool everything, struct err *);
 void plan_done(struct plan *);
 

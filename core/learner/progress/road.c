@@ -23,6 +23,8 @@ enum leg road_leg(const struct workspace *w, const struct choice *c, const struc
 		return LEG_NONE;
 	if (lab == c->elective)
 		return LEG_CHOSEN_ELECTIVE;
+	if (c->short_route && roadmap_is_on_short_route(lab))
+		return LEG_SHORT_ROUTE;
 	if (roadmap_is_elective(lab) || (c->former_path && roadmap_is_promoted(lab)))
 		return LEG_ELECTIVE;
 	if (lab == c->postponed)
@@ -104,12 +106,12 @@ bool road_is_done(const struct lab *lab, struct progress *p)
 	return !road_find_in(&road, lab, p);
 }
 
-bool road_print_unmet(struct buf *b, const struct lab *lab, struct progress *p)
+bool road_print_unmet(struct buf *b, const struct road *r, const struct lab *lab, struct progress *p)
 {
 	const struct lab *needed;
-	bool any = false;
+	bool any = false, is_on_route = r->short_route && roadmap_is_on_short_route(lab);
 	for (size_t i = 0; (needed = roadmap_prerequisite(lab, i)); i++)
-		if (!road_is_done(needed, p)) {
+		if (!road_is_done(needed, p) && (!is_on_route || roadmap_is_on_short_route(needed))) {
 			buf_printf(b, "%s%s", any ? ", " : "", needed->id);
 			any = true;
 		}
@@ -158,6 +160,31 @@ struct choice road_choice(const struct workspace *w, struct progress *p)
 	return c;
 }
 
+struct choice road_read_choice(const struct workspace *w)
+{
+	struct progress *p = progress_look(w->state, &(struct err){ "" });
+	struct choice c = road_choice(w, p);
+	progress_close(p);
+	return c;
+}
+
+bool road_is_on_short_route(const struct workspace *w, struct progress *p)
+{
+	bool is_chosen = choice_read(w).short_route;
+	for (const struct lab *lab = NULL; is_chosen && (lab = roadmap_after(lab));)
+		if (roadmap_is_on_short_route(lab) && is_on_road(w, lab) && !road_is_done(lab, p))
+			return true;
+	return false;
+}
+
+int road_choose_route(const struct workspace *w, bool is_short, struct err *e)
+{
+	struct choice c = road_read_choice(w);
+	c.short_route = is_short;
+	c.start = c.elective = c.working = NULL;
+	return choice_write(w, &c, e);
+}
+
 static void find_in_course(struct road *r, const struct course *c, struct progress *p, const struct lab *chosen)
 {
 	const struct lab *before = NULL;
@@ -182,7 +209,7 @@ static void find_in_order(struct road *r, const struct workspace *w, struct prog
 		find_with(r, w, p, road_choice(w, p));
 }
 
-void road_find(struct road *r, const struct workspace *w, struct progress *p)
+static void find_current(struct road *r, const struct workspace *w, struct progress *p)
 {
 	const struct lab *working = choice_read(w).working;
 	bool skipped_to = working && is_on_road(w, working) && !course_omits(working);
@@ -191,6 +218,17 @@ void road_find(struct road *r, const struct workspace *w, struct progress *p)
 	find_in_order(r, w, p);
 	if (skipped_to && r->lab)
 		r->before = working;
+}
+
+void road_find(struct road *r, const struct workspace *w, struct progress *p)
+{
+	const struct lab *raft = catalogue_lab("raft");
+	find_current(r, w, p);
+	r->short_route = !course_followed() && choice_read(w).short_route;
+	if (!r->lab || r->begun || !r->before || !roadmap_is_on_short_route(r->before) || roadmap_is_on_short_route(r->lab))
+		return;
+	r->ends_short_route = r->short_route && !road_is_on_short_route(w, p);
+	r->offers_short_route = !r->short_route && raft && is_on_road(w, raft) && !road_is_done(raft, p);
 }
 
 bool road_follow(const struct workspace *w, struct progress *p, const struct lab *lab, const struct test *t)

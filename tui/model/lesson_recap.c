@@ -1,0 +1,86 @@
+/* lesson_recap.c - the page that the lesson screen opens with after some days away. */
+#include <stdlib.h>
+#include <time.h>
+
+#include "lesson.h"
+
+enum { DAYS_AWAY = 5, LABS_NAMED = 12 };
+
+/* 0 if no test has run. */
+static int64_t last_test_s(struct progress *p)
+{
+	struct arena arena;
+	struct progress_row *rows = NULL;
+	int64_t last = 0;
+	arena_init(&arena);
+	for (int i = 0, n = p ? progress_list(p, &arena, &rows, &(struct err){ "" }) : 0; i < n; i++)
+		last = rows[i].last_time_s > last ? rows[i].last_time_s : last;
+	arena_done(&arena);
+	return last;
+}
+
+void lesson_recap_if_due(struct dash *d)
+{
+	const struct workspace *w = &d->lesson->study.w;
+	struct err ignored; /* a read-only workspace gets the recap again */
+	struct progress *p = progress_look(w->state, &ignored);
+	struct choice c = road_choice(w, p);
+	int64_t now = time(NULL), tested = last_test_s(p), due = now - (int64_t)DAYS_AWAY * DAY_S;
+	progress_close(p);
+	if (tested <= 0 || tested > due || c.recap_s > due)
+		return;
+	c.recap_s = now;
+	choice_write(w, &c, &ignored);
+	d->lesson->days_away = (int)((now - tested) / DAY_S);
+	*d->message = '\0';
+	lesson_turn_to(d, PAGE_RECAP);
+}
+
+static void print_finished(struct buf *b, const struct home *h, const struct style *s)
+{
+	struct buf names = BUF_EMPTY;
+	int finished = 0;
+	for (const struct home_lab *lab = h->lab; lab < h->lab + h->n; lab++)
+		if (lab->done && lab->tried && finished++ < LABS_NAMED)
+			buf_printf(&names, "%s%s", names.n ? ", " : "", lab->lab->id);
+	if (finished > LABS_NAMED)
+		buf_printf(&names, " and %d more", finished - LABS_NAMED);
+	study_print_line(b, s, s->bold, "Finished");
+	study_print_line(b, s, "", "%s.", finished ? buf_cstr(&names) : "No lab yet");
+	buf_done(&names);
+}
+
+static void print_place(struct buf *b, const struct lesson *l, const struct style *s)
+{
+	char *title = study_title(&l->study);
+	study_print_line(b, s, s->bold, "Where you were");
+	study_print_line(b, s, "", "%s.", title);
+	if (l->due >= 0)
+		study_print_line(b, s, "", "Step %d of %d, in %s.", l->step + 1, l->steps.n, l->study.file);
+	free(title);
+}
+
+static void print_failure(struct buf *b, const struct latest_failure *f, const struct style *s)
+{
+	study_print_line(b, s, s->bold, "Last failure");
+	if (!f->lab) {
+		study_print_line(b, s, "", "None that is still open.");
+		return;
+	}
+	study_print_line(b, s, s->red, "%s/%s (%s).", f->lab->id, f->test->id, f->test->title);
+	if (*f->rule)
+		study_print_line(b, s, "", "Rule: %s.", f->rule);
+}
+
+void lesson_print_recap(struct buf *b, const struct dash *d, const struct style *s)
+{
+	study_print_line(b, s, "", "Welcome back. You ran your last test %d days ago.", d->lesson->days_away);
+	buf_char(b, '\n');
+	print_finished(b, &d->home, s);
+	buf_char(b, '\n');
+	print_place(b, d->lesson, s);
+	buf_char(b, '\n');
+	print_failure(b, &d->home.failure, s);
+	buf_char(b, '\n');
+	study_print_line(b, s, s->bold, "Press Enter to continue.");
+}
