@@ -28,7 +28,7 @@
 
 /* In the order of `dlab help`. A line is a group, whose title is in cmd.c. */
 #define COMMANDS(X) \
-	X(new) X(next) X(guide) X(test) X(hint) X(watch) X(list) X(plan) X(bench) X(compare) X(solution) X(reset) \
+	X(new) X(next) X(guide) X(test) X(hint) X(watch) X(list) X(plan) X(bench) X(compare) X(quiz) X(solution) X(reset) \
 	X(replay) ON_SCREEN(X(open)) X(debug) X(shrink) X(explore) X(run) X(export) \
 	X(course) ON_SCREEN(X(demo) X(site)) X(grade) X(new_lab) X(check_lab) \
 	X(maelstrom) X(check) X(warp) X(doctor) X(clean) X(completion) X(man) X(help)
@@ -86,7 +86,7 @@ static void warn_of_lab(const struct err *e)
 static int run_in_course(const struct command *c, int argc, char **argv)
 {
 	bool shows_roadmap = word_in(c->name, "next list plan guide hint open");
-	bool uses_labs = word_in(c->name, "test explore watch demo replay debug export shrink run compare solution reset");
+	bool uses_labs = word_in(c->name, "test explore watch demo replay debug export shrink run compare quiz solution reset");
 	bool has_own_node = false;
 	struct err e;
 	for (int i = 0; i < argc; i++)

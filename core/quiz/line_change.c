@@ -1,7 +1,5 @@
 #include "line_change.h"
 
-#include <ctype.h>
-
 #include "compare.h"
 #include "run_command.h"
 
@@ -17,7 +15,7 @@ static const struct { const char *words; int bonus; } vocabulary[] = {
 		"leader primary stale newer older dominate cover owner done known pending duplicate isr", 10 },
 	{ "isinstance typeof valid malformed type err error config env errno null nil none", -25 },
 	{ "send reply rpc timer broadcast retry sleep timeout", -15 },
-	{ "show report print println printf fprintf eprintln debug assert free close unlock mutex mu", -45 },
+	{ "show report print println printf fprintf eprintln debug assert free close unlock mutex mu", -70 },
 };
 
 struct scan {
@@ -57,12 +55,12 @@ static size_t find(const struct scan *s, size_t from, size_t to, const char *tok
 
 static size_t skip_blanks(const struct scan *s, size_t at)
 {
-	return at + strspn(s->file->code + at, " \t\r\n");
+	return at + strspn(s->file->code + at, " \t\r\n\\");
 }
 
 static size_t trim_end(const struct scan *s, size_t from, size_t to)
 {
-	while (to > from && isspace((unsigned char)s->file->code[to - 1]))
+	while (to > from && strchr(" \t\r\n\\", s->file->code[to - 1]))
 		to--;
 	return to;
 }
@@ -91,7 +89,7 @@ static struct line_change *add(struct scan *s, size_t from, size_t to, int rank)
 		c.rank += code_mentions(text, vocabulary[i].words) ? vocabulary[i].bonus : 0;
 	struct slice head = source_code_line(f, c.function);
 	c.rank -= in_loop ? 20 : 0; /* the loop might never end */
-	c.rank -= code_mentions(head, "show report print parse valid validate") ? 40 : 0;
+	c.rank -= code_mentions(head, "show report print parse valid validate main") ? 60 : 0;
 	c.is_storage = code_mentions(span(f->code, from, to), STORAGE_WORDS) || code_mentions(head, STORAGE_WORDS);
 	s->all->change = arena_room(s->arena, s->all->change, s->all->n, &s->all->cap, sizeof c);
 	s->all->change[s->all->n] = c;
@@ -202,13 +200,16 @@ static bool is_removable(struct slice code)
 {
 	size_t name = strspn(code.s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.*");
 	struct slice rest = line_trim(span(code.s, name, code.n));
+	const char *dot = memrchr(code.s, '.', name);
 	if (code_starts_with(code, "del delete"))
 		return true;
+	if (*rest.s == '(' && code_starts_with(slice_of(dot ? dot + 1 : code.s), "log logf dlab_log on dlab_on main"))
+		return false;
 	if (!name || !rest.n || code_starts_with(code, "if elif else for while switch match case return raise throw assert "
 		"yield await super func go defer catch import") || slice_starts_with(code, "this("))
 		return false;
 	if (*rest.s == '=')
-		return rest.s[1] != '>' && (memchr(code.s, '.', name) || code_mentions(code, STORAGE_WORDS));
+		return rest.s[1] != '>' && (dot || code_mentions(code, STORAGE_WORDS));
 	return strchr("([+-|", *rest.s);
 }
 

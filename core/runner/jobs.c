@@ -210,7 +210,7 @@ void result_from_json(struct result *r, const json_t *o)
 
 /* What one process has, and keeps from job to job. */
 struct worker {
-	const char *marker;    /* borrowed */
+	char marker[64];
 	struct guard *guard;   /* owned */
 	struct boxes *boxes;   /* owned */
 	int core;
@@ -220,7 +220,7 @@ struct worker {
 	struct warning_listener listener;
 };
 
-static void do_job(struct job *j, struct worker *w)
+void worker_run(struct worker *w, struct job *j)
 {
 	if (w->argv != j->spec.argv) {
 		w->argv = j->spec.argv;
@@ -343,25 +343,49 @@ static void make_marker(char *out, size_t n, int worker)
 	snprintf(out, n, "%07ld-%03d-%016llx", (long)getpid(), worker, (unsigned long long)clock_ns());
 }
 
+static struct worker *open_worker(int number, int core, struct err *e)
+{
+	struct worker *w = xcalloc(1, sizeof *w);
+	make_marker(w->marker, sizeof w->marker, number);
+	w->guard = guard_start(w->marker, e);
+	if (!w->guard) {
+		free(w);
+		return NULL;
+	}
+	w->boxes = boxes_new(w->guard);
+	w->core = core;
+	return w;
+}
+
+struct worker *worker_open(struct err *e)
+{
+	return open_worker(0, sched_getcpu(), e);
+}
+
+void worker_close(struct worker *w)
+{
+	if (!w)
+		return;
+	launcher_free(w->launcher);
+	boxes_free(w->boxes);
+	guard_end(w->marker, w->guard);
+	free(w);
+}
+
 static int run_here(const struct job_list *l, struct err *e)
 {
-	char marker[64];
-	make_marker(marker, sizeof marker, 0);
-	struct guard *guard = guard_start(marker, e);
-	if (!guard)
+	struct worker *w = worker_open(e);
+	if (!w)
 		return -1;
-	struct worker w = { .marker = marker, .guard = guard, .boxes = boxes_new(guard), .core = sched_getcpu(),
-		.listener = { l->warn, l->ctx } };
+	w->listener = (struct warning_listener){ l->warn, l->ctx };
 	bool go_on = true;
 	for (size_t i = 0; i < l->n && go_on; i++) {
 		struct job j = make(l, i);
 		if (is_needed(l, i))
-			do_job(&j, &w);
+			worker_run(w, &j);
 		go_on = end(l, i, &j);
 	}
-	launcher_free(w.launcher);
-	boxes_free(w.boxes);
-	guard_end(marker, guard);
+	worker_close(w);
 	return 0;
 }
 
@@ -435,23 +459,19 @@ static void take_warning(struct line_buf *b, const struct job_list *l)
 
 static _Noreturn void worker_main(const struct job_list *l, int k, int from, int to)
 {
-	char marker[64];
 	struct err e = { "" };
-	make_marker(marker, sizeof marker, k);
-	struct guard *guard = guard_start(marker, &e);
-	struct worker w = { .marker = marker, .guard = guard, .boxes = boxes_new(guard), .core = jobs_core(k),
-		.listener = { l->warn ? send_warning : NULL, &to } };
+	struct worker *w = open_worker(k, jobs_core(k), &e);
+	if (w)
+		w->listener = (struct warning_listener){ l->warn ? send_warning : NULL, &to };
 	uint32_t i;
-	bool told = guard != NULL;
+	bool told = w != NULL;
 	while (told && read(from, &i, sizeof i) == (ssize_t)sizeof i) {
 		struct job j = make(l, i);
-		do_job(&j, &w);
+		worker_run(w, &j);
 		told = send_result(to, &j);
 		job_done(&j);
 	}
-	launcher_free(w.launcher);
-	boxes_free(w.boxes);
-	guard_end(marker, guard); /* also when nobody hears us: who waits for this process must not find its guard alive */
+	worker_close(w); /* also when nobody hears us: who waits for this process must not find its guard alive */
 	_exit(told ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 

@@ -41,6 +41,13 @@ int jobs_run(const struct job_list *, int workers, struct err *);
 struct job *job_take(struct job *);
 void job_free(struct job *);
 
+/* For a search that chooses each job from the last one's result: runs them in this process, with fast starts. */
+struct worker;
+struct worker *worker_open(struct err *);
+void worker_run(struct worker *, struct job *);
+/* It may be NULL. */
+void worker_close(struct worker *);
+
 /* One run in this process, under a guard; as run_test_with. */
 int jobs_run_one(struct run_spec *, struct result *, struct err *,
 	void (*keep)(void *ctx, const struct trace *, const struct history *), void *ctx);
