@@ -10,9 +10,9 @@
 #include "live_command.h"
 #include "live_defaults.h"
 #include "monitor.h"
-#include "node_settings.h"
 #include "registry.h"
 #include "run_command.h"
+#include "saved_run.h"
 #include "scenario_syntax.h"
 #include "scenario_test.h"
 #include "typed_command.h"
@@ -49,12 +49,6 @@ const char *attack_twin_name(const struct scenario *s)
 
 /* --- one run, as `dlab run` would make it --- */
 
-static void pass_time(struct play *p, int64_t ns)
-{
-	for (int64_t until_ns = play_now(p) + ns; play_now(p) < until_ns;)
-		play_pump_one(p, until_ns);
-}
-
 static int execute(struct live_commands *c, struct slice typed, struct err *e)
 {
 	struct play *p = c->play;
@@ -66,10 +60,7 @@ static int execute(struct live_commands *c, struct slice typed, struct err *e)
 	buf_done(&text);
 	if (result == TYPED_INVALID || live_execute(c, line, &effect, e) != 0)
 		return -1;
-	if (effect.op && effect.waits)
-		play_wait(p, effect.op);
-	if (effect.op && effect.waits && effect.op->alike)
-		play_pump(p, play_now(p)); /* the other nodes get the request too */
+	live_await(p, &effect);
 	return 0;
 }
 
@@ -83,7 +74,7 @@ static int obey(struct live_commands *c, struct slice line, struct err *e)
 		return attack_check_command(line, e) != 0 ? -1 : execute(c, line, e);
 	if (syntax_go(rest, &ns, e) != 0)
 		return -1;
-	pass_time(c->play, ns);
+	live_go(c->play, ns);
 	return 0;
 }
 
@@ -108,7 +99,7 @@ static void play_commands(struct play *p)
 			return;
 		}
 	}
-	pass_time(p, AFTERMATH_MS * NS_PER_MS);
+	live_go(p, AFTERMATH_MS * NS_PER_MS);
 	monitor_judge(p);
 }
 
@@ -135,49 +126,42 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	return false;
 }
 
-static int run_trial(struct trial *t, struct arena *a, char *const *argv, struct err *e)
+static int run_trial(struct trial *t, struct scenario *s, char *const *argv, struct err *e)
 {
-	const struct scenario *s = t->puzzle;
 	const struct lab *named = registry_find(s->lab);
-	json_t *settings = json_object();
-	struct buf text = BUF_EMPTY;
-	if (s->set)
-		node_settings_parse(settings, slice_of(s->set), e); /* the parser has checked them */
-	json_print(&text, settings);
-	const char *config = arena_copy(a, buf_as_slice(&text)).s;
-	buf_done(&text);
-	json_decref(settings);
-	int64_t latency_ms = s->latency_ms >= 0 ? s->latency_ms : live_required_latency_ms(named);
-	struct test tests[2] = { { .id = s->sockets ? "sockets" : "play", .title = s->title, .nodes = (int)s->nodes,
-		.limit_ms = SCENARIO_TIME_MAX_MS, .play = play_commands, .config = s->set ? config : NULL,
-		.disk = s->disk ? DISK_FAULTS : 0, .etcd = named->tests[0].etcd } };
-	if (latency_ms >= 0) /* a network that is all zero would be the usual one */
-		tests->network.mean_ns = latency_ms ? latency_ms * NS_PER_MS : 1;
+	struct test tests[2] = { { .id = NULL } };
+	s->latency_ms = s->latency_ms >= 0 ? s->latency_ms : live_required_latency_ms(named);
+	s->actions_n = 0;
+	if (saved_run_prepare(s, named, tests, e) != 0)
+		return -1;
+	tests[0] = (struct test){ .id = "play", .title = s->title, .nodes = (int)s->nodes, .play = play_commands,
+		.limit_ms = SCENARIO_TIME_MAX_MS, .disk = s->disk ? DISK_FAULTS : 0, .config = tests->config,
+		.network = tests->network, .etcd = tests->etcd };
 	const struct lab lab = { .id = "free", .title = s->title, .kind = s->sockets ? LAB_SOCKETS : LAB_LINES,
 		.pages = true, .tests = tests };
 	t->spec = (struct run_spec){ .lab = &lab, .test = tests, .fabric = &fabric_sim, .argv = argv, .cwd = t->node->cwd,
-		.options = arena_printf(a, "{\"lab\":\"%s\",\"config\":%s}", named->id, config), .seed = (uint64_t)s->seed,
-		.first = (int)s->first, .box = s->sandbox, .is_trial = true, .real_limit_ns = RUN_LIMIT_S * NS_PER_S,
-		.watch_ctx = t, .on_report = keep_report };
+		.options = arena_printf(&s->arena, "{\"lab\":\"%s\",\"config\":%s}", s->lab, s->set ? tests->config : "{}"),
+		.seed = (uint64_t)s->seed, .first = (int)s->first, .box = s->sandbox, .is_trial = true,
+		.real_limit_ns = RUN_LIMIT_S * NS_PER_S, .watch_ctx = t, .on_report = keep_report };
 	return jobs_run(&(struct job_list){ .n = 1, .ctx = t, .make = make_job, .ended = job_ended }, 1, e);
 }
 
 static void answer_with_record(void *ctx, struct buf *answer)
 {
 	struct trial *t = ctx;
-	struct arena arena;
+	struct scenario settings = *t->puzzle;
 	struct err e = { "" };
-	arena_init(&arena);
+	arena_init(&settings.arena);
 	if (t->puzzle->sandbox)
 		box_use_path();
 	t->record = json_object();
 	char **argv = command_resolve(t->node->argv, t->node->cwd, &e);
-	if (!argv || run_trial(t, &arena, argv, &e) != 0)
+	if (!argv || run_trial(t, &settings, argv, &e) != 0)
 		json_object_set_new(t->record, "error", json_string_nocheck(e.text));
 	json_print(answer, t->record);
 	json_decref(t->record);
 	command_free(argv);
-	arena_done(&arena);
+	arena_done(&settings.arena);
 }
 
 /* Owned by the caller; NULL and an error. */
@@ -214,7 +198,7 @@ static const char *interruption(const json_t *record)
 	const char *why = json_get_string(json_get(record, "violation"), "seen", json_get_string(record, "failed", NULL));
 	for (size_t i = 0; i < json_array_size(checks) && !why; i++)
 		why = json_get_string(json_array_get(checks, i), "stopped", NULL);
-	return why || json_array_size(checks) ? why : "the lab checks no rules in this cluster";
+	return why || json_array_size(checks) ? why : "no rule applies to this cluster";
 }
 
 static void conclude(struct attack_result *r, enum attack_outcome outcome, const char *fmt, ...) PRINTF_LIKE(3, 4);

@@ -46,7 +46,9 @@ def places():
         yield stored
         running = Place("live", view, "empty", tuple(live), "Virtual time is paused", str(number), stored)
         yield running
-        yield Place("demo", view, "empty", ("demo", "split-brain"), "Press PgDn", str(number), stored)
+        demo = Place("demo", view, "empty", ("demo", "split-brain"), "Press PgDn", str(number), stored)
+        yield demo
+    yield demo._replace(kind="code", words=("demo", ROOT / "tests/nodes/with_code.scenario"), base=demo)
     yield running._replace(kind="faulty", words=("run", "pbft", "--watch", "-f", "sim", "--disk"), base=running)
     yield running._replace(kind="shared", words=("run", "cap", "--watch", "-f", "sim", "--share", "--port", "0"),
                            ready="Join the cluster", keys="\r" + running.keys, base=running)
@@ -223,6 +225,7 @@ EXPECTATIONS = {
     "test": Expect("Running|did not pass"),
     "hint": Expect("hint 1 of"),
     "puzzle-hint": Expect("only a lesson or an unsolved puzzle has hints"),
+    "code": Expect("C shows the cluster"),
     "move-on": Expect("has not passed yet"),
     "full-run": Expect("Running|did not pass"),
     "build-step": Expect("This step turns these green"),

@@ -160,7 +160,7 @@ class Twins(Case):
             terminal.press("h")
             terminal.wait("(?s)Press 6.*A solution: n1 generate; crash n1")
             terminal.press(":quit!\r")
-            terminal.wait("status=")
+            terminal.wait("status=1")
         self.assertEqual(list(self.folder.glob("**/escaped")), [])
 
 

@@ -401,7 +401,7 @@ static int show(const struct app_spec *spec, struct err *e)
 	control_stop(&a.control);
 	presenter_end(&a.presenter);
 	demo_list_close(&a.demos);
-	int status = test_watch_end(&a.watch);
+	int status = spec->demo ? puzzle_status(&a.control.puzzle) : test_watch_end(&a.watch);
 	rc = a.term ? status : -1;
 	grid_done(&a.grid);
 	dash_done(&a.dash);

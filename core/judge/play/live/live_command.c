@@ -260,3 +260,18 @@ int live_execute(struct live_commands *c, struct slice line, struct live_effect 
 		return inject(p, line, e);
 	return live_load_set(&c->load, p, &state, rest, e);
 }
+
+void live_await(struct play *p, const struct live_effect *effect)
+{
+	if (!effect->op || !effect->waits)
+		return;
+	play_wait(p, effect->op);
+	if (effect->op->alike)
+		play_pump(p, play_now(p)); /* as in a live run, the other nodes get the request too */
+}
+
+void live_go(struct play *p, int64_t ns)
+{
+	for (int64_t until_ns = play_now(p) + ns; play_now(p) < until_ns;)
+		play_pump_one(p, until_ns);
+}

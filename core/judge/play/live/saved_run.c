@@ -76,13 +76,6 @@ int saved_run_prepare(struct scenario *s, const struct lab *lab, struct test *te
 
 /* --- playing it --- */
 
-/* As `go` in a live run, which stops at the first event of the last instant. */
-static void go(struct play *p, int64_t ns)
-{
-	for (int64_t until_ns = play_now(p) + ns; play_now(p) < until_ns;)
-		play_pump_one(p, until_ns);
-}
-
 static void execute(struct live_commands *c, const struct scenario *s, const struct scenario_action *a)
 {
 	struct play *p = c->play;
@@ -102,11 +95,7 @@ static void execute(struct live_commands *c, const struct scenario *s, const str
 		play_note(p, "line %d of the scenario is skipped: %s", a->line, e.text);
 	else if (live_execute(c, line, &effect, &e) != 0)
 		play_cannot_run(p, play_text(p, "line %d of the scenario: %s", a->line, e.text));
-	if (!effect.op || !effect.waits)
-		return;
-	play_wait(p, effect.op);
-	if (effect.op->alike)
-		play_pump(p, play_now(p)); /* as in a live run, the other nodes get the request too */
+	live_await(p, &effect);
 }
 
 /* A node that does nothing breaks no safety rule. */
@@ -131,7 +120,7 @@ void saved_run_play_steps(struct play *p, const struct scenario *s)
 	c->play = p;
 	for (const struct scenario_action *a = s->actions; a < s->actions + s->actions_n; a++) {
 		if (a->kind == ACTION_GO || a->kind == ACTION_HOLD)
-			go(p, a->ns);
+			live_go(p, a->ns);
 		else
 			execute(c, s, a);
 		monitor_judge_if_due(p);
