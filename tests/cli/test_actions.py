@@ -247,6 +247,7 @@ EXPECTATIONS = {
     "protocol": Expect("p returns to your part"),
     "use-it": Expect("u returns to your part"),
     "measure": Expect("This lesson has no measurement"),
+    "quiz": Expect("needs a finished lab"),
     "sdk": Expect("s returns to your part"),
     "shell": Expect("to return to the lesson"),
     "previous-part": Expect(r"part answer \(1 of", first=["]"]),

@@ -271,8 +271,8 @@ class LessonScreen(WorkspaceTest):
         closed = self.screen("80x24", "/Contract\n")
         self.assertIn("[+] Rules 1 to 10 (press f)", closed)
         self.assertNotIn(folded, closed)
-        self.assertIn(folded, self.screen("80x24", "f"))
-        self.assertIn("[+] Messages and reports", self.screen("80x24", "fjjjf"))
+        self.assertIn(folded, self.screen("80x24", "/Contract\nf"))
+        self.assertIn("[+] Messages and reports", self.screen("80x24", "/Contract\nfjjjf"))
         self.assertIn("up to 15 ms of latency", self.screen("80x24", "/15 ms of latency\n"))
         self.assertIn("The folds are open", self.screen("80x24", "f]f"))  # the next part began with them closed
 

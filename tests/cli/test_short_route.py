@@ -130,6 +130,19 @@ class Recap(Learner):
         self.assertNotIn("Welcome", self.start().wait("e edit").text)
         self.assertEqual(json.loads((self.work / ".dlab/next.json").read_text())["working"], "raft")
 
+    def test_it_offers_a_quiz_on_a_finished_lab_that_can_have_one(self):
+        self.finish("echo", "sockets", "cap")
+        for lab in "echo", "sockets", "cap", "raft":
+            screen = self.dlab("open", lab, "--lesson", "--still", "-", "--keys", ":previous-page\n")
+            self.assertEqual("Press z for a quiz" in screen, lab == "cap", screen)
+        self.go_away(9)
+        terminal = self.start()
+        terminal.wait("quiz on your cap node")
+        terminal.press("z")
+        self.assertRegex(terminal.wait("Press Enter to return").text, "dlab test cap")  # the starter fails its tests
+        terminal.press("Enter")
+        terminal.wait("Press Enter to continue")
+
     def test_it_fits_with_every_other_lab_finished(self):
         self.finish(*[lab for lab in self.tests if lab != "raft"])
         self.dlab("test raft -t elect-one -j 1", status=1)

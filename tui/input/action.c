@@ -962,6 +962,7 @@ const struct action all_actions[] = {
 	{ "protocol", { 'p' }, "p", LESSON, NULL, "the protocol on one page", lesson_key_protocol },
 	{ "use-it", { 'u' }, "u", LESSON, NULL, "use what you built, and a small project", lesson_key_use_it },
 	{ "measure", { 'm' }, "m", LESSON, NULL, "predict and measure your node's speed", lesson_key_measure },
+	{ "quiz", { 'z' }, "z", LESSON, NULL, "a quiz on your code of a finished lab", lesson_key_quiz },
 	{ "sdk", { 's' }, "s", LESSON | ACTION_NO_MIT, NULL, "the SDK's reference, in your language", lesson_key_sdk },
 	{ "shell", { '!' }, "!", LESSON, NULL, "a shell, with the commands kept in view", lesson_key_shell },
 	{ "short-route", { 'R' }, "R", LESSON, NULL, "after echo: go straight to Raft", lesson_key_short_route },

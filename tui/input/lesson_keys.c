@@ -352,6 +352,21 @@ void lesson_key_measure(struct dash *d, const char *arg)
 	}
 }
 
+static int run_quiz(struct dash *d, struct err *e)
+{
+	int status = study_run_dlab(&d->lesson->study, (const char *[]){ "dlab", "quiz", lesson_quiz_lab(d)->id, NULL });
+	return status == 0 ? 0 : err_set(e, "the quiz was not completed");
+}
+
+void lesson_key_quiz(struct dash *d, const char *arg)
+{
+	(void)arg;
+	if (lesson_quiz_lab(d))
+		lend_terminal(d, run_quiz);
+	else
+		dash_say(d, false, "A quiz needs a finished lab, from exactly-once on.");
+}
+
 void lesson_key_sdk(struct dash *d, const char *arg)
 {
 	(void)arg;
@@ -411,6 +426,7 @@ int lesson_footer(struct dash *d, struct lesson_key out[LESSON_FOOTER_MAX])
 		{ { 'n', "n", "next match" }, searches },
 		{ { KEYS_ESC, "Esc", "end search" }, searches },
 		{ { KEYS_ENTER, "Enter", "continue" }, l->page == PAGE_RECAP },
+		{ { 'z', "z", "quiz" }, l->page == PAGE_RECAP && lesson_quiz_lab(d) },
 		{ { 'w', "w", "open step" }, on_step && !lesson_step_is_open(l, l->step) },
 		{ { 'm', "m", "measure" }, l->page == PAGE_SPEED },
 		{ { ' ', "space", "more" }, d->scroll + l->height < l->lines[l->page] },

@@ -134,6 +134,8 @@ void lesson_remove_closed_steps(struct lesson *);
 
 /* Turns to the recap if the learner has run no test and seen no recap for some days. */
 void lesson_recap_if_due(struct dash *);
+/* The finished lab on which the page offers a quiz: the one that it shows, or on the recap the last one. Or NULL. */
+const struct lab *lesson_quiz_lab(const struct dash *);
 void lesson_print_recap(struct buf *, const struct dash *, const struct style *);
 
 /* The pages that follow the tests: lesson_pages.c. Each adds what is optional only if all of it fits in `rows`. */
@@ -166,6 +168,7 @@ void lesson_key_whole(struct dash *, const char *arg);
 void lesson_key_protocol(struct dash *, const char *arg);
 void lesson_key_use_it(struct dash *, const char *arg);
 void lesson_key_measure(struct dash *, const char *arg);
+void lesson_key_quiz(struct dash *, const char *arg);
 void lesson_key_sdk(struct dash *, const char *arg);
 void lesson_key_rule(struct dash *, const char *arg);
 

@@ -221,8 +221,9 @@ static void print_invitation(struct buf *b, const struct lesson *l, const struct
 		study_print_line(b, s, "", "%s", l->experiment.text);
 }
 
-static void offer_extras(struct buf *b, const struct lesson *l, const struct style *s)
+static void offer_extras(struct buf *b, const struct dash *d, const struct style *s)
 {
+	const struct lesson *l = d->lesson;
 	bool is_settled = l->study.state == STUDY_PASSED || l->study.state == STUDY_IDLE;
 	if (!is_settled || !study_lab_passes(&l->study))
 		return;
@@ -230,6 +231,8 @@ static void offer_extras(struct buf *b, const struct lesson *l, const struct sty
 		study_print_line(b, s, s->bold, "Press m to predict and measure how fast it is.");
 	if (guide_section(buf_as_slice(&l->source), LESSON_USE_IT).n)
 		study_print_line(b, s, s->bold, "Press u to use what you built.");
+	if (lesson_quiz_lab(d))
+		study_print_line(b, s, s->bold, "Press z for a quiz on your own code.");
 }
 
 static void offer_route(struct buf *b, const struct dash *d, const struct style *s)
@@ -253,7 +256,7 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 	}
 	print_outcome(b, l, s, DETAIL_BRIEF);
 	offer_route(b, d, s);
-	offer_extras(b, l, s);
+	offer_extras(b, d, s);
 	if (state == STUDY_PASSED) {
 		print_invitation(b, l, s);
 	} else if (state == STUDY_FAILED || lesson_has_earlier_failure(l)) {

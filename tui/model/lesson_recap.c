@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "file_list.h"
 #include "lesson.h"
 
 enum { DAYS_AWAY = 5, LABS_NAMED = 12 };
@@ -34,6 +35,18 @@ void lesson_recap_if_due(struct dash *d)
 	d->lesson->days_away = (int)((now - tested) / DAY_S);
 	*d->message = '\0';
 	lesson_turn_to(d, PAGE_RECAP);
+}
+
+/* A question needs code that protects against a fault, which the first two labs do not have. */
+const struct lab *lesson_quiz_lab(const struct dash *d)
+{
+	for (int i = d->home.n - 1; i >= 0; i--) {
+		const struct home_lab *h = &d->home.lab[i];
+		bool is_meant = d->lesson->page == PAGE_RECAP || h->lab == d->lesson->lab;
+		if (is_meant && h->done && h->tried && !word_in(h->lab->id, "echo sockets"))
+			return h->lab;
+	}
+	return NULL;
 }
 
 static void print_finished(struct buf *b, const struct home *h, const struct style *s)
@@ -69,7 +82,7 @@ static void print_failure(struct buf *b, const struct latest_failure *f, const s
 	}
 	study_print_line(b, s, s->red, "%s/%s (%s).", f->lab->id, f->test->id, f->test->title);
 	if (*f->rule)
-		study_print_line(b, s, "", "Rule: %s.", f->rule);
+		study_print_line(b, s, "", "%s.", f->rule);
 }
 
 void lesson_print_recap(struct buf *b, const struct dash *d, const struct style *s)
@@ -82,5 +95,7 @@ void lesson_print_recap(struct buf *b, const struct dash *d, const struct style 
 	buf_char(b, '\n');
 	print_failure(b, &d->home.failure, s);
 	buf_char(b, '\n');
+	if (lesson_quiz_lab(d))
+		study_print_line(b, s, "", "Press z for a quiz on your %s node.", lesson_quiz_lab(d)->id);
 	study_print_line(b, s, s->bold, "Press Enter to continue.");
 }

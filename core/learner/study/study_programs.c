@@ -190,6 +190,14 @@ static char *bench_command(const struct lab *lab)
 	return command;
 }
 
+int study_run_dlab(struct study *s, const char *const *words)
+{
+	int status = study_run_program(s, "/proc/self/exe", words);
+	printf("\nPress Enter to return to the lesson.");
+	study_run_program(s, "/bin/sh", (const char *[]){ "sh", "-c", "read -r line", NULL });
+	return status;
+}
+
 int study_measure(struct study *s, struct err *e)
 {
 	char *command = bench_command(s->lab);
@@ -199,9 +207,7 @@ int study_measure(struct study *s, struct err *e)
 		return err_set(e, "this section has no `dlab bench` command that can be run");
 	}
 	printf("\n$ %s\n", command);
-	int status = study_run_program(s, "/proc/self/exe", (const char *const *)words.we_wordv);
-	printf("\nPress Enter to return to the lesson.");
-	study_run_program(s, "/bin/sh", (const char *[]){ "sh", "-c", "read -r line", NULL });
+	int status = study_run_dlab(s, (const char *const *)words.we_wordv);
 	wordfree(&words);
 	free(command);
 	return status == 0 ? 0 : err_set(e, "the measurement failed or was interrupted; t runs the tests");

@@ -40,5 +40,7 @@ int edit_at_line(const char *path, int line, struct err *);
 int study_shell(struct study *, const struct pinned_note *, struct err *);
 /* Runs the command of the lesson's "How fast is it?", and waits until the learner has read its output. */
 int study_measure(struct study *, struct err *);
+/* The same for a dlab command, whose words begin with "dlab". Returns its exit status. */
+int study_run_dlab(struct study *, const char *const *words);
 
 #endif
