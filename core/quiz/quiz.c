@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "build_id.h"
 #include "catalogue.h"
 #include "changes.h"
 #include "file_list.h"
@@ -22,8 +21,9 @@ static const char *version_of(struct question_search *s)
 	struct buf b = BUF_EMPTY;
 	struct err ignored;
 	char *home = dlab_home(&ignored), *lab_folder = home ? catalogue_folder(home, r->lab->id) : NULL;
-	buf_printf(&b, "%s %u %d %d %s", build_id(), r->budget, r->skips_failed_tests, r->strangers,
-		lab_folder ? file_tree_digest(a, lab_folder) : "");
+	bool is_users_lab = lab_folder && file_exists(path_join(a, lab_folder, "lab.txt"));
+	buf_printf(&b, DLAB_VERSION " %u %d %d %s", r->budget, r->skips_failed_tests, r->strangers,
+		is_users_lab ? file_tree_digest(a, lab_folder) : "");
 	json_print(&b, json_get(json_get(r->workspace->doc, "labs"), r->lab->id));
 	for (const struct test *t = r->lab->tests; t->id; t++)
 		buf_printf(&b, " %s", t->id);

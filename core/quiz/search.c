@@ -223,13 +223,20 @@ static void rank_by_effects(struct finder *f, size_t change)
 
 /* --- from a failure to a question --- */
 
-/* The tests without faults in which the change has an effect: the cheapest, or all others. */
-static bool passes_without_faults(struct finder *f, size_t change, bool only_cheapest)
+/* The cheapest test without faults in which the change has an effect finds most plain bugs. */
+static bool passes_first_test(struct finder *f, size_t change)
 {
-	size_t seen = 0;
 	for (const struct baseline *b = f->run; b < f->run + f->runs; b++)
-		if (!b->has_fault && b->effect[change] && (seen++ == 0) == only_cheapest &&
-			verdict_of(f, &f->s->changed, b) != VERDICT_PASS)
+		if (!b->has_fault && b->effect[change])
+			return verdict_of(f, &f->s->changed, b) == VERDICT_PASS;
+	return true;
+}
+
+/* It does not trust the probes, because a condition may have side effects. */
+static bool passes_without_faults(struct finder *f)
+{
+	for (const struct baseline *b = f->run; b < f->run + f->runs; b++)
+		if (!b->has_fault && verdict_of(f, &f->s->changed, b) != VERDICT_PASS)
 			return false;
 	return true;
 }
@@ -284,7 +291,7 @@ static bool add_question(struct finder *f, size_t change, const struct baseline 
 	struct question_search *s = f->s;
 	struct arena *a = &s->quiz->arena;
 	uint64_t hash = hash_bytes((uint64_t)failure->t_ns, failure->seen, failure->seen ? strlen(failure->seen) : 0);
-	if (!passes_without_faults(f, change, false) || !needs_its_faults(f, b) || is_repeat(f, hash))
+	if (is_repeat(f, hash) || !needs_its_faults(f, b) || !passes_without_faults(f))
 		return false;
 	struct question q = question_of(a, &f->all.change[change], b);
 	char *run_file = quiz_run_file(s->quiz, s->request, s->quiz->n);
@@ -334,7 +341,7 @@ static void take_turn(struct finder *f, size_t change)
 	bool is_first = f->state[change].turns++ == 0;
 	s->quiz->tried += is_first;
 	s->has_failed = node_copy_write_line(&s->changed, c->file->path, c->file->text, c->line + 1, c->compiled, s->err);
-	f->state[change].is_over = !build(s, &s->changed) || (is_first && !passes_without_faults(f, change, true));
+	f->state[change].is_over = !build(s, &s->changed) || (is_first && !passes_first_test(f, change));
 	bool is_question = run_with_faults(f, change);
 	write_file(s, c->file, slice_of(c->file->text));
 	c->rank -= RANK_PER_TURN;
@@ -365,6 +372,7 @@ void search_questions(struct question_search *s)
 	quiz->changes = f.all.n;
 	s->has_failed = node_copy_of_question(&s->real, s->request, NULL, s->err) != 0;
 	run_baselines(&f);
+	s->spent = s->spent < s->budget / 2 ? s->spent : s->budget / 2; /* long tests must leave room for some changes */
 	for (size_t i = 0; i < f.all.n; i++)
 		rank_by_effects(&f, i);
 	while (!quiz->failed_test && quiz->n < QUIZ_QUESTIONS && s->spent < s->budget && !is_stopped(s) &&

@@ -43,7 +43,10 @@ static const char *fault_command(struct arena *a, const struct lanes *lanes, con
 		e->kind == EVENT_RESUME ? "resume" : e->kind == EVENT_START && is_running ? "start" : NULL;
 	if (verb && (e->kind != EVENT_KILL || e->arg != FAULT_WRITECRASH))
 		return arena_printf(a, "%s %s", verb, lane_name(lanes, e->src));
-	return e->kind == EVENT_FAULT ? arena_copy(a, e->text).s : NULL;
+	char *command = e->kind == EVENT_FAULT ? arena_printf(a, "%.*s", SLICE_ARG(e->text)) : NULL;
+	if (command && code_starts_with(e->text, "duplicate") && !strstr(command, " 0%")) /* so that it needs no luck */
+		return arena_printf(a, "%.*s 100%%", (int)(strrchr(command, ' ') - command), command);
+	return command;
 }
 
 static bool is_cited(const struct result *r, uint64_t seq)

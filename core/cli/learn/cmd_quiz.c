@@ -1,5 +1,7 @@
 /* cmd_quiz.c - `dlab quiz`: questions about the learner's own code. */
+#include <poll.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -69,6 +71,15 @@ static int ask(const char *prompt)
 	return key;
 }
 
+/* Reads nothing, because a puzzle may need the input. */
+static bool input_has_ended(void)
+{
+	int bytes = 0;
+	bool is_ready = poll(&(struct pollfd){ .fd = STDIN_FILENO, .events = POLLIN }, 1, 0) > 0;
+	ioctl(STDIN_FILENO, FIONREAD, &bytes);
+	return is_ready && bytes == 0;
+}
+
 /* Its exit status. */
 static int run_dlab(const char *const *argv)
 {
@@ -93,8 +104,8 @@ static void print_puzzle(struct buf *b, const struct question *q, const struct n
 {
 	struct buf text = BUF_EMPTY;
 	size_t root = strlen(changed->cwd);
-	buf_printf(b, "%sfolder: workspace\ntwin: %s\nsandbox: %s\ncommand:", q->setup, real->cwd,
-		changed->request->box ? "yes" : "no");
+	buf_printf(b, "%stitle: Why is this line in your code?\nfolder: workspace\ntwin: %s\nsandbox: %s\ncommand:",
+		q->setup, real->cwd, changed->request->box ? "yes" : "no");
 	for (char *const *word = changed->argv; *word; word++) {
 		buf_str(b, strncmp(*word, changed->cwd, root) == 0 ? " ." : " ");
 		command_print_word(b, strncmp(*word, changed->cwd, root) == 0 ? *word + root : *word);
@@ -172,10 +183,11 @@ static int ask_questions(const struct quiz *quiz, const struct quiz_request *req
 	for (size_t i = first; i < end && !stop_signal && (goes_on || !is_interactive); i++) {
 		const struct question *q = &quiz->question[i];
 		printf("%sQuestion %zu of %zu%s\n", style.bold, i + 1, quiz->n, style.off);
-		if (!q->setup || is_interactive)
+		bool only_lists = !is_interactive && input_has_ended();
+		if (only_lists || !q->setup || is_interactive)
 			print_question(q);
-		if (!q->setup) {
-			goes_on = answer_with_run(q);
+		if (only_lists || !q->setup) {
+			goes_on = only_lists || answer_with_run(q);
 			continue;
 		}
 		int key = is_interactive ? ask("Enter starts the changed node, s skips this question, and q quits:") : '\n';
