@@ -63,4 +63,5 @@ class DrawnBroker(kafka.Broker):
                        detail=f"epoch {entry['epoch']}, {'readable' if committed else 'hidden'}")
 
 
-kafka.main(DrawnBroker)
+if __name__ == "__main__":
+    kafka.main(DrawnBroker)

@@ -34,17 +34,13 @@ class Operation:
         return item(at, f"{asked} = {value}", tone=value, settled=True, **keys)
 
 
-class ReadsLocally(raft_kv.RaftKv):
+class DrawnRequests(raft_kv.RaftKv):
     def __init__(self, node):
         super().__init__(node)
         self.operations: list[Operation] = []
         before_each_reply(node, self.record_reply)
         replicas, requests = Picture(node, "levels:replicas"), Picture(node, "axis:client requests")
         after_each_event(node, lambda: (replicas.draw(self.replica_items()), requests.draw(self.request_items())))
-
-    def read(self, msg):
-        self.node.log("answers a read from its own map, without checking that it still leads")
-        self.node.reply(msg, self.store.execute(msg["body"]))
 
     def on_request(self, msg):
         if raft_kv.good_request(msg["body"]):
@@ -72,4 +68,11 @@ class ReadsLocally(raft_kv.RaftKv):
                            tone=operation.request["body"]["value"])
 
 
-raft_kv.main(ReadsLocally)
+class ReadsLocally(DrawnRequests):
+    def read(self, msg):
+        self.node.log("answers a read from its own map, without checking that it still leads")
+        self.node.reply(msg, self.store.execute(msg["body"]))
+
+
+if __name__ == "__main__":
+    raft_kv.main(ReadsLocally)

@@ -77,4 +77,5 @@ class DrawnChain(DrawnReplica, replication.Chain):
         return "head" if self.is_leader else "middle" if self.successors else "tail"
 
 
-replication.main(DrawnReplica, DrawnChain)
+if __name__ == "__main__":
+    replication.main(DrawnReplica, DrawnChain)

@@ -22,6 +22,7 @@ unruly_teacher() {
 
 for demo in $("$dlab" demo | awk '/^  [a-z]/ { print $1 }'); do
 	[ -d "$root/stages/08-real-world/case-studies/$demo" ] || # test_case_studies.py checks those
+		grep -qs '^story: ' "$root"/stages/*/*/"$demo".scenario || # and test_real_bugs.py those
 		ok "$demo: each caption's conditions hold when it appears" timeout 120 "$dlab" demo "$demo" --check > out
 	for ((seed = 2; seed <= ${DEMO_SEEDS:-1}; seed++)); do # test_demo_pace.py has seed 1
 		timeout 120 "$dlab" demo "$demo" --plain --seed "$seed" > out 2> errors < /dev/null

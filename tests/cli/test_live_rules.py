@@ -26,7 +26,8 @@ node.on("send", lambda msg: node.reply_error(msg, 11, "not the leader") if node.
         node.reply(msg, dict(type="send_ok", offset=msg["body"]["seq"] - 1)))
 node.run()
 """
-PUZZLES = sorted(ROOT.glob("stages/*/*/puzzle-*.scenario"))
+# test_real_bugs.py has those with a story.
+PUZZLES = sorted(path for path in ROOT.glob("stages/*/*/puzzle-*.scenario") if "\nstory: " not in path.read_text())
 
 
 class LiveTest(LearnerTest):

@@ -40,7 +40,8 @@ class Puzzles(Case):
 
     def test_a_slow_player_solves_each(self):
         self.assertEqual({f"puzzle-{name}" for name, _, _ in ATTACKS},
-                         {path.stem for path in ROOT.glob("stages/*/*/puzzle-*.scenario")})
+                         {path.stem for path in ROOT.glob("stages/*/*/puzzle-*.scenario")
+                          if "\nstory: " not in path.read_text()})
         for number, (name, commands, damage) in enumerate(ATTACKS):
             with self.subTest(commands), contextlib.closing(Terminal(self.folder / f"tmux{number}")) as terminal:
                 terminal.start(self.folder, [DLAB, "demo", f"puzzle-{name}"], 100, 30)

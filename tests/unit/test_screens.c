@@ -281,6 +281,19 @@ static void test_scenes_fit(void **state)
 	grid_done(&g);
 }
 
+static void test_a_passed_lab_offers_its_real_bugs(void **state)
+{
+	struct buf b = BUF_EMPTY;
+	(void)state;
+	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
+	puzzles_offer(&b, "unique-ids"); /* its puzzle has no story */
+	assert_int_equal(b.n, 0);
+	puzzles_offer(&b, "raft-kv");
+	hide_lessons();
+	assert_non_null(strstr(buf_cstr(&b), " `dlab demo puzzle-etcd` or `dlab demo puzzle-nebula`."));
+	buf_done(&b);
+}
+
 /* --- what must hold of every screen --- */
 
 /* Every key in every view at odd sizes: nothing but characters that are safe, no line longer than the screen. */
@@ -788,6 +801,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_golden), cmocka_unit_test(test_long_roadmap), cmocka_unit_test(test_scenes_fit),
+		cmocka_unit_test(test_a_passed_lab_offers_its_real_bugs),
 		cmocka_unit_test(test_any_key), cmocka_unit_test(test_places),
 		cmocka_unit_test(test_filter), cmocka_unit_test(test_moment), cmocka_unit_test(test_play),
 		cmocka_unit_test(test_causes_by_enter), cmocka_unit_test(test_mouse), cmocka_unit_test(test_report),

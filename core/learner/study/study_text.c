@@ -4,6 +4,7 @@
 
 #include "compare.h"
 #include "course_view.h"
+#include "scenario_files.h"
 #include "text.h"
 #include "verdict_layout.h"
 #include "verdict_text.h"
@@ -87,6 +88,8 @@ char *study_passed_text(const struct study *x)
 		buf_printf(&b, "Next: the %s %s.", x->next.lab == x->lab ? "remaining tests of" : "lab", x->next.lab->id);
 	else
 		buf_printf(&b, "No tests remain%s%s.", x->one_lab ? " in " : "", x->one_lab ? x->lab->id : "");
+	if (study_lab_passes(x))
+		puzzles_offer(&b, x->lab->id);
 	char *text = xstrdup(buf_cstr(&b));
 	buf_done(&b);
 	return text;

@@ -96,3 +96,16 @@ const struct scenario *demo_list_of_lab(const struct demo_list *list, const char
 			return list->demo[i];
 	return NULL;
 }
+
+void puzzles_offer(struct buf *b, const char *lab)
+{
+	struct demo_list list;
+	const char *before = b->n ? " Attack a real project's bug with" : "Attack a real project's bug with";
+	size_t n = b->n;
+	demo_list_open_lesson(&list, lab);
+	for (size_t i = 0; i < list.n; i++)
+		if (list.demo[i]->story && list.demo[i]->lab && strcmp(list.demo[i]->lab, lab) == 0)
+			buf_printf(b, "%s `dlab demo %s`", b->n > n ? " or" : before, list.demo[i]->name);
+	buf_str(b, b->n > n ? "." : "");
+	demo_list_close(&list);
+}

@@ -24,5 +24,7 @@ void demo_list_close(struct demo_list *);
 const struct scenario *demo_list_find(const struct demo_list *, const char *name);
 /* The first demo of a lab that is not a puzzle; likewise. */
 const struct scenario *demo_list_of_lab(const struct demo_list *, const char *lab);
+/* Appends a sentence that offers the lab's puzzles with a story, after a blank if there is text already; or nothing. */
+void puzzles_offer(struct buf *, const char *lab);
 
 #endif
