@@ -40,7 +40,8 @@ void presenter_end(struct presenter *p)
 	demo_end(&p->run);
 	script_done(&p->replayer.script);
 	p->dash->narration = (struct narration){ 0 };
-	p->dash->demo = NULL;
+	p->dash->demo = p->dash->listed = NULL;
+	demo_list_close(&p->bundled);
 	*p = (struct presenter){ .dash = p->dash };
 }
 
@@ -53,14 +54,20 @@ void presenter_begin(struct presenter *p, const struct scenario *demo, struct li
 	demo_begin(&p->run, demo, queue_line, p);
 	d->speed = d->live_sim ? demo->speed : 1;
 	d->single = d->mouse = true;
-	d->demo = demo;
+	d->demo = d->listed = demo;
 	narrate(p);
 }
 
 int presenter_replay(struct presenter *p, const char *recording, struct err *e)
 {
 	presenter_end(p);
-	return replayer_open(&p->replayer, p->dash, recording, e);
+	if (replayer_open(&p->replayer, p->dash, recording, e) != 0)
+		return -1;
+	demo_list_open(&p->bundled);
+	for (size_t i = 0; i < p->bundled.n; i++)
+		if (p->bundled.demo[i]->code.n && strcmp(p->bundled.demo[i]->title, p->replayer.script.title) == 0)
+			p->dash->listed = p->bundled.demo[i];
+	return 0;
 }
 
 bool presenter_replays(const struct presenter *p)

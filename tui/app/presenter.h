@@ -9,6 +9,7 @@
 #include "branch.h"
 #include "demo_playback.h"
 #include "live.h"
+#include "scenario_files.h"
 #include "slow_motion.h"
 
 /* What the screen showed when a branch began. */
@@ -26,6 +27,7 @@ struct presenter {
 	struct demo_run run;       /* while run.demo is not NULL */
 	struct demo_review review;
 	struct replayer replayer;  /* a recording, instead of `run` */
+	struct demo_list bundled;  /* owned; to find a recorded puzzle's code */
 	bool starting;             /* the nodes have not started yet */
 	bool key_waits;            /* and the presenter has already asked for the first step */
 	struct slow_motion slow;   /* in real time */

@@ -26,6 +26,20 @@ static void add_paragraph(struct buf *b, const char *role, const char *text)
 	buf_str(b, "</p>\n");
 }
 
+/* The recording of a puzzle has neither its story nor its code. */
+static void add_story(struct buf *b, const struct scenario *puzzle)
+{
+	buf_str(b, "<details id=\"story\"><summary>The story and the flawed function</summary>\n");
+	add_paragraph(b, "story", puzzle->story);
+	buf_str(b, "<pre>");
+	for (const struct code_line *l = puzzle->code.line; l < puzzle->code.line + puzzle->code.n; l++) {
+		buf_printf(b, "%s%*s", l->mark == CODE_CONTEXT ? "" : "<mark>", l->indent, "");
+		export_add_text(b, l->text);
+		buf_str(b, l->mark == CODE_CONTEXT ? "\n" : "</mark>\n");
+	}
+	buf_str(b, "</pre></details>\n");
+}
+
 static void add_head(struct buf *b, const struct demo_script *s, const char *links, const char *key)
 {
 	export_html_head(b, key);
@@ -72,6 +86,8 @@ static void add_page(struct buf *b, struct dash *d, const struct demo_script *s,
 {
 	struct film_step *plan = film_plan(s);
 	add_head(b, s, o.links, key);
+	if (o.demo && o.demo->story)
+		add_story(b, o.demo);
 	buf_str(b, "<main>\n<div id=\"stage\">\n<div id=\"wide\">");
 	film_print(b, d, s, plan, o.columns, o.rows);
 	buf_str(b, "</div>\n<div id=\"narrow\">");

@@ -299,7 +299,7 @@ int dash_guide(struct dash *d, const char *lab, int width, struct err *e)
 
 bool dash_has_listing(const struct dash *d)
 {
-	return d->demo && d->demo->code.n && d->view != VIEW_HOME && d->view != VIEW_GUIDE;
+	return d->listed && d->listed->code.n && d->view != VIEW_HOME && d->view != VIEW_GUIDE;
 }
 
 bool dash_shows_listing(const struct dash *d)

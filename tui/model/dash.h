@@ -121,6 +121,7 @@ struct dash {
 	struct verbs verbs;
 	struct narration narration;
 	const struct scenario *demo; /* borrowed; of a live demo, or NULL */
+	const struct scenario *listed; /* borrowed; whose code and story are shown, even with a recording; or NULL */
 
 	struct source *source;      /* owned; NULL: no run */
 	struct survey survey;

@@ -64,9 +64,9 @@ static void draw_frame(const struct dash *d, struct grid *g, struct rect r, bool
 		has_above || has_below ? " up/down scroll, C shows the cluster " : " C shows the cluster ";
 	int bottom = r.y + r.h - 1, key_x = r.x + r.w - MARGIN_W - (int)strlen(key);
 	grid_frame(g, r, LOOK_DIM, NULL);
-	grid_printf(g, r.x + MARGIN_W, r.y, r.w - 2 * MARGIN_W, LOOK_BOLD, " %s ", d->demo->code.title);
-	if (d->demo->rule)
-		grid_printf(g, r.x + MARGIN_W, bottom, key_x - r.x - MARGIN_W, LOOK_PLAIN, " rule: %s ", d->demo->rule);
+	grid_printf(g, r.x + MARGIN_W, r.y, r.w - 2 * MARGIN_W, LOOK_BOLD, " %s ", d->listed->code.title);
+	if (d->listed->rule)
+		grid_printf(g, r.x + MARGIN_W, bottom, key_x - r.x - MARGIN_W, LOOK_PLAIN, " rule: %s ", d->listed->rule);
 	grid_str(g, key_x, bottom, -1, LOOK_DIM, key);
 	grid_spot(g, (struct spot){ .r = { key_x, bottom, (int)strlen(key), 1 }, .kind = SPOT_KEY, .value = 'C' });
 	if (has_above)
@@ -81,7 +81,7 @@ struct rect view_code(struct dash *d, struct grid *g, struct rect r)
 	if (!dash_has_listing(d) || !(is_open || has_strip))
 		return r;
 	struct page all = { .window = { r.x + MARGIN_W, r.y + 1, r.w - 2 * MARGIN_W, r.h - FRAME_H } };
-	lay_out(&all, d->demo, is_open);
+	lay_out(&all, d->listed, is_open);
 	int strip_h = int_max(r.h - CLUSTER_MIN_H - FRAME_H, int_min(all.changed_rows + CONTEXT_H, r.h / 4));
 	if (!is_open)
 		all.window.h = int_min(all.rows, int_max(strip_h, 1));
@@ -89,7 +89,7 @@ struct rect view_code(struct dash *d, struct grid *g, struct rect r)
 	top = int_max(0, int_min(d->listing == LISTING_SCROLLED ? d->scroll : top, all.rows - all.window.h));
 	if (is_open && !d->help)
 		d->scroll = top;
-	lay_out(&(struct page){ .grid = g, .window = all.window, .top = top }, d->demo, is_open);
+	lay_out(&(struct page){ .grid = g, .window = all.window, .top = top }, d->listed, is_open);
 	int h = all.window.h + FRAME_H;
 	draw_frame(d, g, (struct rect){ r.x, r.y, r.w, h }, is_open && top > 0, is_open && top + all.window.h < all.rows);
 	return (struct rect){ r.x, r.y + h, r.w, r.h - h };
