@@ -64,7 +64,7 @@ struct grade_options {
 	int64_t storms; /* 0: as the rubric or the lab says */
 	int part, parts; /* this part of all submissions; 0: all */
 	int64_t slurm;   /* so many parts are given to Slurm; 0: none */
-	bool merge, dry_run, single;
+	bool merge, dry_run, single, interview;
 	enum grade_box box;
 	const char *image, *out, *rubric, *push, *roster, *assignment;
 	const char *regrade[REGRADE_MAX]; /* names of submissions */

@@ -238,6 +238,9 @@ int grade_check_options(const struct grade_options *o)
 		return cmd_usage(&cmd_grade, "--adjust and --forget cannot be combined with --shard or --package");
 	if (o->recompute && (o->regrade_n || o->parts || o->slurm))
 		return cmd_usage(&cmd_grade, "name the submissions to grade; the gradebook keeps results, but no code");
+	if (o->interview && (o->recompute || o->merge || o->parts || o->slurm || o->package >= 0))
+		return cmd_usage(&cmd_grade, "--interview needs the submissions, and no --merge, --shard, --slurm or "
+			"--package. Work that is already graded is not tested again");
 	if (o->dry_run && (o->merge || o->package >= 0))
 		return cmd_usage(&cmd_grade, "--dry-run cannot be combined with --merge or --package");
 	if (o->regrade_n && (o->merge || o->package >= 0))
@@ -304,6 +307,8 @@ const struct cmd_option grade_option_table[] = {
 	  .help = "drop the roster, rubric, times, adjustments or assignment that earlier runs gave for --labs" },
 	{ .name = "scenario", .value = "FILE", .choices = "@files",
 	  .help = "also grade with this test of your own (see `dlab guide scenarios`); can be repeated" },
+	{ .name = "interview", OPTION_FLAG(struct grade_options, interview),
+	  .help = "also write questions about each student's code, with their answers, for staff only" },
 	{ .name = "single", OPTION_FLAG(struct grade_options, single),
 	  .help = "treat each argument as one submission, never as a class" },
 	{ .name = "seeds", .letter = 'n', .value = "N", OPTION_NUMBER(struct grade_options, seeds, 1, SEEDS_MAX),

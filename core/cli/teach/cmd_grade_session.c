@@ -22,6 +22,7 @@
 #include "forms.h"
 #include "grade_runs.h"
 #include "identity.h"
+#include "interview.h"
 #include "lab_tests.h"
 #include "lateness.h"
 #include "ledger_merge.h"
@@ -91,7 +92,6 @@ static int grade_here(struct grade_session *s, struct err *e)
 	g.lesson_rules = lesson_rules;
 	g.references = &references;
 	g.files = (struct student_files){ .write = forms_student, .replace_replays = forms_replace_replays };
-	g.starters = path_join(&s->class.arena, s->desk, ".starters");
 	class_grading_catch_interrupt();
 	int rc = starter_kit_make(g.starters, s->o.course ? s->o.course->folder : NULL, e);
 	if (rc == 0)
@@ -910,11 +910,19 @@ static int grade_into(struct grade_session *s, const char *folder)
 	if (grade_read_canvas(s, &e) != 0)
 		return cmd_world(grade_printable(&e));
 	s->grading = (struct grading){ .folder = folder, .labs = o->labs, .seeds = o->seeds, .rubric = s->rubric,
-		.box = o->box, .image = o->image, .dry_run = o->dry_run, .storm_time_s = o->storm_time_s };
+		.box = o->box, .image = o->image, .dry_run = o->dry_run, .storm_time_s = o->storm_time_s,
+		.starters = path_join(&s->class.arena, s->desk, ".starters") };
 	int rc = open_gradebook(s, &e) != 0 || grade_check_class_list(s, &e) != 0 ? -1 : update_gradebook(s, &e);
+	bool interviews = rc == 0 && o->interview && !o->dry_run;
+	if (interviews)
+		interview_prepare(&s->class, &s->grading);
 	if (rc == 0)
 		rc = finish(s, &e);
 	gradebook_close(s->book);
+	if (interviews) { /* last, so that it cannot delay or lose a score */
+		printf("Writing the interview sheets, %s/" HIDDEN_FOLDER "/NAME/" INTERVIEW_SHEET ":\n", o->out);
+		interview_class(&s->class, &s->grading, o->jobs ? o->jobs : usable_cores());
+	}
 	json_decref(s->canvas_facts);
 	json_decref(s->grading.storms);
 	fflush(stdout);

@@ -9,6 +9,7 @@
 #include "files.h"
 #include "forms.h"
 #include "grade_html.h"
+#include "grader.h"
 #include "identity.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
@@ -262,11 +263,11 @@ static bool has_hidden_tests(const struct assignment *a)
 	return false;
 }
 
-static void add_hidden_link(struct buf *b, const char *folder, const char *who)
+static void add_hidden_link(struct buf *b, const char *folder, const char *who, const char *file, const char *text)
 {
-	char *hidden = xasprintf("%s/" HIDDEN_FOLDER "/%s/index.html", folder, who);
+	char *hidden = xasprintf("%s/" HIDDEN_FOLDER "/%s/%s", folder, who, file);
 	if (file_exists(hidden))
-		grade_html(b, "<div><a href=\"" HIDDEN_FOLDER "/%u/index.html\">failures of hidden tests</a></div>", who);
+		grade_html(b, "<div><a href=\"" HIDDEN_FOLDER "/%u/%u\">%s</a></div>", who, file, text);
 	free(hidden);
 }
 
@@ -309,7 +310,9 @@ static void add_score_row(struct buf *b, struct view *v, const struct lab_row *r
 		buf_str(b, "<div>from an earlier run</div>");
 	add_lab_notes(b, v->class->term, row->work);
 	if (row->work->counted && has_hidden_tests(v->lab->assignment))
-		add_hidden_link(b, folder, s->who);
+		add_hidden_link(b, folder, s->who, "index.html", "failures of hidden tests");
+	if (row->work->counted)
+		add_hidden_link(b, folder, row->work->counted->who, INTERVIEW_SHEET, "interview sheet");
 	for (size_t i = 0; i < repairs.n; i++)
 		grade_html(b, "<div>%s</div>", repairs.path[i]);
 	buf_str(b, "</td></tr>\n");

@@ -77,7 +77,7 @@ static void start(const struct grading *g, struct handed_in *x)
 	struct gradebook *book = interrupted ? NULL : gradebook_open(g->folder, &e);
 	if (book)
 		gradebook_count_by(book, g->rubric, g->labs);
-	int rc = book ? grade_submission(g, book, &x->work, &e) : -1;
+	int rc = book ? (g->instead ? g->instead : grade_submission)(g, book, &x->work, &e) : -1;
 	if (rc < 0 && g->alone && *e.text)
 		tell(x->work.who, e.text);
 	gradebook_close(book);
@@ -139,7 +139,7 @@ static int grade_remaining(struct class *c, const struct grading *g, int64_t job
 		busy--;
 		x->has_ended = !interrupted && (status == 0 || g->alone);
 		c->ended += x->has_ended;
-		if (x->has_ended)
+		if (x->has_ended && ended)
 			ended(ctx, c, x);
 	}
 	stop_workers(c);

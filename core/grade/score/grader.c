@@ -194,17 +194,44 @@ static bool has_one_lab(const struct grading *g)
 }
 
 /* Each lab gets a fresh copy, because the previous lab's build may have left links in the old one. */
-static int grade_lab(const struct lab_job *job, const struct submission *s, struct err *e)
+static void copy_begin(struct intake *in, const struct lab_job *job)
 {
 	const struct grading *g = job->grading;
-	struct intake in = { .starters = g->starters, .lab = assignment_lab(g->rubric, job->lab->id),
+	*in = (struct intake){ .starters = g->starters, .lab = assignment_lab(g->rubric, job->lab->id),
 		.only_lab = has_one_lab(g), .in_image = g->box == BOX_DOCKER };
-	arena_init(&in.arena);
-	in.tree = arena_printf(&in.arena, "%s/desk/%s", g->folder, s->who);
-	int rc = grade_copy(job, &in, s, e);
-	tree_remove(in.tree, &(struct err){ "" });
-	arena_done(&in.arena);
+	arena_init(&in->arena);
+	in->tree = arena_printf(&in->arena, "%s/desk/%s", g->folder, job->who);
+}
+
+static int copy_end(struct intake *in, int rc)
+{
+	tree_remove(in->tree, &(struct err){ "" });
+	arena_done(&in->arena);
 	return rc;
+}
+
+static int grade_lab(const struct lab_job *job, const struct submission *s, struct err *e)
+{
+	struct intake in;
+	copy_begin(&in, job);
+	return copy_end(&in, grade_copy(job, &in, s, e));
+}
+
+int grade_visit_workspace(const struct grading *g, const struct lab *lab, const struct submission *s,
+	workspace_visitor *visit, void *ctx, struct err *e)
+{
+	const struct lab_job job = { .grading = g, .who = s->who, .lab = lab, .log = "/dev/null" };
+	struct intake in;
+	struct workspace w;
+	copy_begin(&in, &job);
+	if (unpack(&job, &in, s, e) != 0 || locate_work(&in, e) != 0)
+		return copy_end(&in, -1);
+	int rc = chdir(in.root) == 0 ? workspace_open(&w, e) : err_errno(e, "cannot enter %s", in.root);
+	if (rc == 0) {
+		rc = chdir(g->folder) == 0 ? visit(ctx, &w, e) : err_errno(e, "cannot enter %s", g->folder);
+		workspace_close(&w);
+	}
+	return copy_end(&in, rc);
 }
 
 /* --- all of it --- */

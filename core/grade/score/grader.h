@@ -6,6 +6,10 @@
 #include "look.h"
 #include "submission.h"
 
+/* In a submission's folder below HIDDEN_FOLDER (interview.h). */
+#define INTERVIEW_SHEET "interview.html"
+#define INTERVIEW_FOLDER "interview"
+
 /* What stands between a submission and this machine. */
 enum grade_box {
 	BOX_NONE,
@@ -38,12 +42,20 @@ struct grading {
 	const json_t *lesson_rules;     /* borrowed; maps each of `labs` to the texts of its lesson's rules, by number */
 	bool alone;                     /* no other submission is being graded */
 	bool dry_run;                   /* find and repair the work, but run nothing */
+	/* What class_grade calls in place of grade_submission; or NULL. */
+	int (*instead)(const struct grading *, struct gradebook *, const struct submission *, struct err *);
 };
 
 /* Tests that have a result for the same files are skipped. A submission that cannot be graded gets a problem in the
  * gradebook, and the next call tries it again. Returns 1 if that problem is the machine's; -1 only if it cannot be
  * recorded. */
 int grade_submission(const struct grading *, struct gradebook *, const struct submission *, struct err *);
+
+struct workspace;
+typedef int workspace_visitor(void *ctx, const struct workspace *, struct err *);
+/* Calls the visitor with a temporary copy of the submission, repaired as for grading but not built. */
+int grade_visit_workspace(const struct grading *, const struct lab *, const struct submission *, workspace_visitor *,
+	void *ctx, struct err *);
 
 /* --- class_grading.c: grades each submission of a class in a process of its own, so that none can disturb
  * another --- */
@@ -54,8 +66,8 @@ int class_register(const struct class *, int part, int parts, const struct lab *
 
 typedef void class_grade_callback(void *ctx, const struct class *, const struct handed_in *);
 
-/* `ended` is told each that has ended. Those that the machine could not serve beside others are graded last, one at a
- * time. -1 and an error when it cannot go on, or is interrupted. */
+/* `ended` is told each that has ended, or is NULL. Those that the machine could not serve beside others are graded
+ * last, one at a time. -1 and an error when it cannot go on, or is interrupted. */
 int class_grade(struct class *, const struct grading *, int64_t jobs, class_grade_callback *ended, void *ctx,
 	struct err *);
 /* Until class_grade returns, the first SIGINT only stops that function. */

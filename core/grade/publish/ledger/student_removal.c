@@ -7,6 +7,7 @@
 #include "class_results.h"
 #include "files.h"
 #include "grade_runs.h"
+#include "grader.h"
 #include "identity.h"
 #include "output_folder.h"
 #include "semester_attempts.h"
@@ -326,6 +327,10 @@ static int clean_pages(const struct removal *r, const struct class_results *rows
 	static const char *const places[] = { "students", HIDDEN_FOLDER };
 	struct arena *a = &r->t->arena;
 	bool is_theirs_alone = *name && *name != '.' && !strchr(name, '/');
+	const char *hidden = arena_printf(a, "%s/" HIDDEN_FOLDER "/%s", r->t->ledger.folder, name);
+	if (is_theirs_alone && (remove_if_there(path_join(a, hidden, INTERVIEW_SHEET), e) != 0 ||
+		remove_if_there(path_join(a, hidden, INTERVIEW_FOLDER), e) != 0)) /* a team's interview names its members */
+		return -1;
 	for (size_t i = 0; i < rows->n && !*new_name; i++)
 		is_theirs_alone &= strcmp(rows->student[i].who, name) != 0 ||
 			(json_array_size(json_get(rows->student[i].identity, "people")) == 1 &&
