@@ -432,12 +432,12 @@ static void junit_unchecked(FILE *f, const struct test_report *t)
 	free(text);
 }
 
-static void junit_lab(FILE *f, const struct lab_report *l)
+void report_junit(FILE *f, const struct lab_report *l)
 {
 	size_t failures = 0, errors = 0, skipped = 0;
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
-		if (t->done == 0 || test_report_cannot_run(t))
+		if (t->done == 0 || test_report_cannot_run(t) || (t->worst && l->is_unfinished))
 			skipped++;
 		else if (t->worst)
 			*(t->worst->result.verdict == VERDICT_WORLD ? &errors : &failures) += 1;
@@ -450,7 +450,7 @@ static void junit_lab(FILE *f, const struct lab_report *l)
 			ns_to_seconds(t->real_ns));
 		if (t->done == 0)
 			fputs("<skipped/>", f);
-		else if (test_report_cannot_run(t))
+		else if (test_report_cannot_run(t) || (t->worst && l->is_unfinished))
 			junit_skipped(f, t);
 		else if (t->worst)
 			junit_problem(f, l, t);
@@ -459,12 +459,4 @@ static void junit_lab(FILE *f, const struct lab_report *l)
 		fputs("</testcase>\n", f);
 	}
 	fputs(" </testsuite>\n", f);
-}
-
-void report_junit(FILE *f, const struct lab_report *labs, size_t n)
-{
-	fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n", f);
-	for (size_t i = 0; i < n; i++)
-		junit_lab(f, &labs[i]);
-	fputs("</testsuites>\n", f);
 }

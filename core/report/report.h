@@ -40,6 +40,7 @@ struct lab_report {
 	const char *own_command;   /* borrowed; what repeats it, if that is not `dlab test`. Its test has no points */
 	int64_t real_ns;
 	bool is_recorded;          /* in the learner's progress */
+	bool is_unfinished;        /* JUnit reports its failures as skipped tests */
 	bool verbose;              /* whole verdicts, and all measures and warnings (relevance.c) */
 	bool brief;                /* of a failure only what was expected, what was seen, and where to look */
 };
@@ -103,7 +104,10 @@ json_t *report_json(const struct lab_report *);
 /* One page that needs nothing else: for an instructor, or to hand back with the points.
  * As safe as export's: no script, nothing from elsewhere, all text of nodes escaped. */
 void report_html(FILE *, const struct lab_report *);
-void report_junit(FILE *, const struct lab_report *labs, size_t n);
+/* A lab's <testsuite>. A report has any number of them between JUNIT_BEGIN and JUNIT_END. */
+void report_junit(FILE *, const struct lab_report *);
+#define JUNIT_BEGIN "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+#define JUNIT_END "</testsuites>\n"
 
 /* --- relevance.c: which measures and warnings `dlab test` prints without -v. JSON output always has all of them --- */
 /* The lab's lesson on one line. Owned by the caller; NULL if there is none. */

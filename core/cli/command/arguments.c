@@ -235,7 +235,7 @@ static bool needs_lab(const struct line *l)
 {
 	const char *name = l->command->name;
 	bool has_own_node = l->has_node && strcmp(name, "run") == 0;
-	return !word_in(name, "guide list next") && !has_own_node && !has_option(l, "from scenario protocols");
+	return !word_in(name, "guide list next") && !has_own_node && !has_option(l, "from scenario protocols changed");
 }
 
 /* Without a lab, the current folder names it. */

@@ -1,4 +1,5 @@
 /* cmd_test.c - `dlab test`: grade a node. */
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,16 +10,19 @@
 #include "box.h"
 #include "box_toolchains.h"
 #include "catalogue.h"
+#include "changed_labs.h"
 #include "changes.h"
 #include "cmd.h"
 #include "course_view.h"
 #include "explain.h"
 #include "fallback.h"
+#include "file_list.h"
 #include "files.h"
 #include "jobs.h"
 #include "maelstrom_options.h"
 #include "no_verdict.h"
 #include "node_choice.h"
+#include "node_fingerprint.h"
 #include "node_start.h"
 #include "out_of_memory.h"
 #include "prebuild.h"
@@ -48,7 +52,8 @@ struct options {
 	const char *file[FORMS]; /* where a form of the report goes, in the order of `forms`; or NULL */
 	int64_t seed, seeds, jobs, first;
 	bool check_determinism, keep_all, first_failure, box, brief, verbose, no_shrink;
-	bool seed_given, seeds_given;
+	bool seed_given, seeds_given, changed;
+	const char *for_one_lab; /* an option that --changed does not take; or NULL */
 	struct skip_set skip;
 	struct scenario_set scenarios;
 };
@@ -77,6 +82,8 @@ static int take_diagnose(struct options *x, const char *value)
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
+	if (!word_in(o->name, "changed jobs json junit"))
+		x->for_one_lab = o->name;
 	if (strcmp(o->name, "test") == 0)
 		return take_test(x, value);
 	if (strcmp(o->name, "scenario") == 0)
@@ -130,6 +137,7 @@ struct plan {
 	enum test_mode mode;
 	const struct test_report *recorded; /* the failure that was recorded before its line */
 	const struct options *options;
+	const struct quiet_test *quiet; /* or NULL */
 	bool start_failed, started; /* of some run */
 	bool warned_of_time; /* that virtual time does not suit the node */
 	size_t line;           /* the test whose line comes next */
@@ -208,6 +216,8 @@ static void make_job(const void *ctx, size_t i, struct job *j)
 	j->twice = o->check_determinism;
 	j->store_path = xasprintf("%s/%s.%s.%s.%llu%s.db", p->runs, p->lab->id, t->id, p->fabric->name,
 		(unsigned long long)seed, skip_is_empty(&o->skip) ? "" : ".skip");
+	if (p->quiet && p->quiet->adapt)
+		p->quiet->adapt(p->quiet->ctx, (size_t)(r - p->tests), j);
 }
 
 static bool is_further(const void *ctx, size_t i)
@@ -225,6 +235,8 @@ static bool is_needed(const void *ctx, size_t i)
 static bool is_wanted(const struct plan *p, const struct test *t)
 {
 	const char *const *word = p->options->test;
+	if (p->quiet && p->quiet->is_public && !catalogue_test(course_whole_lab(p->lab), t->id))
+		return false;
 	while (*word && !catalogue_means(p->lab, *word, t))
 		word++;
 	return *word || (word == p->options->test && !catalogue_is_optional(p->lab, t->part));
@@ -257,7 +269,8 @@ static int choose_tests(struct plan *p)
 	p->tests = xcalloc(all, sizeof *p->tests);
 	for (const struct test *t = NULL; (t = catalogue_next_test(p->lab, t));)
 		if (is_wanted(p, t))
-			p->tests[p->tests_n++] = (struct test_report){ .test = t, .runs = o->file[FORM_JSON] ? json_array() : NULL };
+			p->tests[p->tests_n++] = (struct test_report){ .test = t,
+				.runs = o->file[FORM_JSON] || p->quiet ? json_array() : NULL };
 	if (test_events_are_sent())
 		order_as_named(p);
 	return 0;
@@ -328,7 +341,7 @@ static void open_progress(struct plan *p, const struct workspace *w)
 		return;
 	}
 	road_choice(w, p->progress); /* after an upgrade, fix the learner's place before this run changes it */
-	for (size_t i = 0; i < p->tests_n; i++)
+	for (size_t i = 0; i < p->tests_n && !p->quiet; i++)
 		if (road_follow(w, p->progress, p->lab, p->tests[i].test))
 			break;
 }
@@ -668,7 +681,9 @@ static void write_json(FILE *f, const struct lab_report *r)
 
 static void write_junit(FILE *f, const struct lab_report *r)
 {
-	report_junit(f, r, 1);
+	fputs(JUNIT_BEGIN, f);
+	report_junit(f, r);
+	fputs(JUNIT_END, f);
 }
 
 /* The forms of a report that go into a file. */
@@ -716,7 +731,7 @@ static int run_plan(struct plan *p, struct err *e)
 {
 	const struct options *o = p->options;
 	int64_t began = clock_ns();
-	bool quiet = false;
+	bool quiet = p->quiet;
 	for (int i = 0; i < FORMS; i++)
 		quiet |= o->file[i] && strcmp(o->file[i], "-") == 0;
 	int saved = -1;
@@ -849,6 +864,64 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 	return p->runs ? 0 : cmd_world(e);
 }
 
+static int make_plan(struct plan *p, struct workspace *w, char **after, struct err *e)
+{
+	const struct options *o = p->options;
+	int rc = !after && workspace_need_program(w, p->lab, e) != 0 ? cmd_world(e) : prepare(p, w, after, e);
+	if (rc == 0)
+		rc = choose_tests(p);
+	if (rc == 0)
+		rc = p->tests_n ? fall_back_if_needed(p, e) : EXIT_FAILED;
+	if (rc != 0)
+		return rc;
+	bool is_public = p->quiet && p->quiet->is_public;
+	if (!after && skip_is_empty(&o->skip) && !o->scenarios.n && !lab_has_servers(p->lab) && !is_public)
+		open_progress(p, w);
+	count_runs(p);
+	p->report = (struct lab_report){ .lab = p->lab, .fabric = p->fabric->name, .seed = (uint64_t)o->seed,
+		.tests = p->tests, .n = p->tests_n, .command_words = p->words, .sim_words = p->sim_words,
+		.brief = o->brief, .verbose = o->verbose, .notice = p->notice, .is_recorded = p->progress != NULL };
+	return 0;
+}
+
+int test_quietly(struct workspace *w, const struct quiet_test *q)
+{
+	const struct options o = { .seed = 1, .seeds = 1, .first = 1, .diagnose = "never", .no_shrink = true,
+		.jobs = q->jobs, .first_failure = q->is_public };
+	struct plan p = { .lab = q->lab, .options = &o, .quiet = q, .mode = TEST_ALL, .style = style_of(stdout) };
+	struct err e = { "" };
+	p.style.terminal = false;
+	int saved = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+	dup2(STDERR_FILENO, STDOUT_FILENO); /* a build's output must not get into a report */
+	int rc = make_plan(&p, w, NULL, &e);
+	fflush(stdout);
+	dup2(saved, STDOUT_FILENO);
+	close(saved);
+	if (rc != 0) {
+		plan_done(&p);
+		return EXIT_FAILED;
+	}
+	uint64_t code = node_fingerprint_of_used_files(p.argv, p.cwd);
+	rc = run_plan(&p, &e) == EXIT_WORLD ? EXIT_WORLD : q->use(q->ctx, &p.report);
+	if (rc == EXIT_WORLD)
+		fprintf(stderr, "dlab: the tests did not finish; `dlab test %s` shows why\n", q->lab->id);
+	if (rc == EXIT_PASSED && q->is_public && node_fingerprint_of_used_files(p.argv, p.cwd) != code) {
+		fprintf(stderr, "dlab: the code of %s changed while it was being tested\n", q->lab->id);
+		rc = EXIT_WORLD;
+	}
+	plan_done(&p);
+	return rc;
+}
+
+static int run_changed(const struct options *o, const struct cmd_words *words, struct workspace *w)
+{
+	if (o->for_one_lab)
+		return cmd_usage(&cmd_test, "--changed cannot be combined with --%s", o->for_one_lab);
+	if (words->n || words->after || !w->doc)
+		return cmd_usage(&cmd_test, "--changed needs a workspace, and takes no lab or command");
+	return test_changed_labs(w, (int)o->jobs, o->file[FORM_JSON], o->file[FORM_JUNIT]);
+}
+
 static int run(int argc, char **argv)
 {
 	struct options o = { .seed = 1, .seeds = 1, .first = 1, .diagnose = "always" };
@@ -860,7 +933,10 @@ static int run(int argc, char **argv)
 		return prebuild_run();
 	if (explain_maelstrom_command(&cmd_test, argc, argv))
 		return EXIT_USAGE;
-	if (cmd_wants_watch(argc, argv))
+	bool is_for_one_lab = true;
+	for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
+		is_for_one_lab &= strcmp(argv[i], "--changed") != 0;
+	if (is_for_one_lab && cmd_wants_watch(argc, argv))
 		return cmd_on_screen(&cmd_test, "--test", argc, argv);
 	int rc = cmd_parse(&cmd_test, argc, argv, &words, take_option, &o);
 	int opened = rc == 0 ? workspace_open(&w, &e) : 0;
@@ -871,23 +947,15 @@ static int run(int argc, char **argv)
 		return rc < 0 ? EXIT_PASSED : rc;
 	}
 	struct plan p = { .options = &o, .mode = mode, .style = style_of(stdout) };
-	rc = o.scenarios.n ? choose_scenarios(&words, &w, &o.scenarios, &p.lab) :
-		choose_lab(&cmd_test, &words, &w, &p.lab);
-	if (rc == 0 && !words.after && workspace_need_program(&w, p.lab, &e) != 0)
-		rc = cmd_world(&e);
-	if (rc == 0)
-		rc = prepare(&p, &w, words.after, &e);
-	if (rc == 0)
-		rc = choose_tests(&p);
-	if (rc == 0)
-		rc = fall_back_if_needed(&p, &e);
-	if (rc == 0 && !words.after && skip_is_empty(&o.skip) && !o.scenarios.n && !lab_has_servers(p.lab))
-		open_progress(&p, &w);
-	if (rc == 0) {
-		count_runs(&p);
-		p.report = (struct lab_report){ .lab = p.lab, .fabric = p.fabric->name, .seed = (uint64_t)o.seed, .tests = p.tests,
-			.n = p.tests_n, .command_words = p.words, .sim_words = p.sim_words,
-			.brief = o.brief, .verbose = o.verbose, .notice = p.notice, .is_recorded = p.progress != NULL };
+	if (o.changed)
+		rc = run_changed(&o, &words, &w);
+	else if (o.scenarios.n)
+		rc = choose_scenarios(&words, &w, &o.scenarios, &p.lab);
+	else
+		rc = choose_lab(&cmd_test, &words, &w, &p.lab);
+	if (rc == 0 && !o.changed)
+		rc = make_plan(&p, &w, words.after, &e);
+	if (rc == 0 && !o.changed) {
 		rc = run_plan(&p, &e);
 		if ((rc == EXIT_FAILED || rc == EXIT_WORLD) && o.box && !p.strangers && wants_diagnosis(&p))
 			warn_of_hidden_files(p.argv, p.cwd);
@@ -904,6 +972,10 @@ static const struct cmd_option options[] = {
 	  .help = "run only this test, part or name prefix (see `dlab list LAB`); can be repeated" },
 	{ .name = "scenario", .value = "FILE", .choices = "@files",
 	  .help = "run this scenario instead of the lab's tests (see `dlab guide scenarios`); can be repeated" },
+	{ .name = "changed", OPTION_FLAG(struct options, changed),
+	  .help = "test every lab whose starter you have changed, as in a fresh clone or in CI. An unfinished lab is not a "
+		"failure. A lab fails if it does not build or start, or fails a test that it has passed before, according to "
+		".dlab/progress.db" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "sim proc docker",
 	  OPTION_TEXT(struct options, fabric),
 	  .help = "sim (virtual time, deterministic; default), proc (real time; default for the sockets lab without --box) "

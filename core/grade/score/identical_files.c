@@ -95,23 +95,27 @@ static bool is_sdk_file(const char *path)
 	return path_is_java_sdk(path) && path_is_source(path);
 }
 
-static bool is_listed(struct intake *in, const char *hash, const char *list)
+static bool is_listed(const char *hash, const char *list)
 {
-	return hash && word_in(arena_printf(&in->arena, "%.*s", RELEASED_DIGITS, hash), list);
+	return memmem(list, strlen(list), hash, RELEASED_DIGITS) != NULL;
+}
+
+bool identical_files_is_from_dlab(const json_t *starters, const char *hash)
+{
+	return json_get(starters, hash) || is_listed(hash, released_sdk_files) || is_listed(hash, released_starters);
 }
 
 bool identical_files_is_starter(const json_t *starters, struct intake *in, const char *file)
 {
 	const char *hash = hash_of(&in->arena, in->tree, file);
-	return hash && (json_get(starters, hash) || is_listed(in, hash, released_starters));
+	return hash && (json_get(starters, hash) || is_listed(hash, released_starters));
 }
 
 /* NULL for a file that came from dlab. */
 static const char *own_hash(const json_t *starters, struct intake *in, const char *file)
 {
 	const char *hash = hash_of(&in->arena, in->tree, file);
-	return !hash || json_get(starters, hash) ||
-		is_listed(in, hash, released_sdk_files) || is_listed(in, hash, released_starters) ? NULL : hash;
+	return !hash || identical_files_is_from_dlab(starters, hash) ? NULL : hash;
 }
 
 bool identical_files_is_unedited_sdk(const json_t *starters, struct intake *in, const char *file)

@@ -33,6 +33,8 @@ json_t *look_similar(struct gradebook *, const char *lab, const json_t *entries,
 
 /* The hashes of the source files in a folder, as keys; owned. */
 json_t *identical_files_hash_all(const char *folder);
+/* Whether such a hash is in `starters`, or is that of a starter or an SDK file of an earlier release. */
+bool identical_files_is_from_dlab(const json_t *starters, const char *hash);
 /* Whether the file is in `starters`, or is the starter of an earlier release. */
 bool identical_files_is_starter(const json_t *starters, struct intake *, const char *file);
 /* Whether the file is one of the SDK, as `starters` or an earlier release has it. */

@@ -1,0 +1,184 @@
+#include "changed_labs.h"
+
+#include <stdlib.h>
+
+#include "cmd.h"
+#include "files.h"
+#include "language.h"
+#include "locked_folder.h"
+#include "look.h"
+#include "out_of_memory.h"
+#include "output_file.h"
+#include "road.h"
+#include "scratch.h"
+#include "server_lab.h"
+
+/* Only the last word counts, because the flags before it differ between releases. */
+static bool names_same_file(const json_t *a, const json_t *b)
+{
+	return a == b || json_equal(json_array_get(a, json_array_size(a) - 1), json_array_get(b, json_array_size(b) - 1));
+}
+
+/* The hashes of the lab's starters, with and without challenge mode; owned. NULL and an error. */
+static json_t *hash_starters(const struct language *language, const struct lab *lab, struct err *e)
+{
+	struct locked_folder scratch = { 0 };
+	char *home = dlab_home(e);
+	int rc = home ? locked_folder_open(&scratch, scratch_folder(), e) : -1;
+	for (int challenge = 0; challenge <= 1 && rc >= 0; challenge++) {
+		char *folder = xasprintf("%s/%d", scratch.path, challenge);
+		rc = starter_make(home, language, lab, challenge, folder, e);
+		free(folder);
+	}
+	json_t *hashes = rc >= 0 ? identical_files_hash_all(scratch.path) : NULL;
+	locked_folder_close(&scratch);
+	free(home);
+	return hashes;
+}
+
+int lab_is_changed(const struct workspace *w, const struct lab *lab, struct err *e)
+{
+	const char *name = json_get_string(w->doc, "language", "python");
+	const struct language *language = language_in_workspace(name, w->root, w->doc);
+	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
+	if (!entry || !language)
+		return entry != NULL;
+	json_t *starters = hash_starters(language, lab, e);
+	if (!starters)
+		return -1;
+	char *folder = language_lab_folder(language, w->root, lab->id);
+	char *file = language_fill(language->starter, lab->id, "");
+	json_t *usual = language_entry(language, lab->id, file), *own = identical_files_hash_all(folder);
+	bool is_changed = !names_same_file(json_get(usual, "run"), json_get(entry, "run")) ||
+		!names_same_file(json_get(usual, "build"), json_get(entry, "build"));
+	for (void *i = json_object_iter(own); i; i = json_object_iter_next(own, i))
+		is_changed |= !identical_files_is_from_dlab(starters, json_object_iter_key(i));
+	json_decref(starters);
+	json_decref(usual);
+	json_decref(own);
+	free(folder);
+	free(file);
+	return is_changed;
+}
+
+/* --- dlab test --changed --- */
+
+struct retest {
+	const struct workspace *workspace;
+	FILE *log;    /* for people */
+	FILE *suites; /* of the JUnit report */
+	json_t *labs; /* owned; of the JSON report */
+};
+
+/* NULL if the node only lacks what this test asks for. */
+static const char *why_broken(const struct retest *r, const struct lab *lab, const struct test_report *t)
+{
+	if (!t->worst || (t->worst->result.verdict != VERDICT_FAIL && !t->worst->result.start_failed))
+		return NULL;
+	if (t->worst->result.start_failed)
+		return "the node does not start";
+	struct arena arena;
+	struct err ignored;
+	struct progress_row row = { .first_pass_s = 0 };
+	struct progress *progress = progress_look(r->workspace->state, &ignored);
+	arena_init(&arena);
+	if (progress)
+		progress_find(progress, lab->id, t->test->id, &arena, &row, &ignored);
+	arena_done(&arena);
+	progress_close(progress);
+	return row.first_pass_s && !row.restarted ? "it fails a test that it has passed before" : NULL;
+}
+
+static int add_lab(struct retest *r, const struct lab_report *report, const char *status, const char *reason)
+{
+	json_t *doc = report_json(report);
+	json_object_set_new(doc, "status", json_string(status));
+	json_object_set_new(doc, "reason", reason ? json_string(reason) : json_null());
+	json_array_append_new(r->labs, doc);
+	fprintf(r->log, "%-18s  %-10s  %s", report->lab->id, status, reason ? reason : "");
+	return reason ? EXIT_FAILED : EXIT_PASSED;
+}
+
+static int add_tested_lab(void *ctx, struct lab_report *report)
+{
+	struct retest *r = ctx;
+	const struct test_report *broken = NULL;
+	const char *reason = NULL;
+	size_t passed = 0;
+	for (const struct test_report *t = report->tests; t < report->tests + report->n; t++) {
+		passed += test_report_passed(t);
+		if (!reason && (reason = why_broken(r, report->lab, t)))
+			broken = t;
+	}
+	report->is_unfinished = !broken && passed < report->n;
+	int status = add_lab(r, report, broken ? "failed" : report->is_unfinished ? "unfinished" : "passed", reason);
+	fprintf(r->log, "%s%zu of %zu tests passed\n", broken ? "; " : "", passed, report->n);
+	const struct style style = style_of(r->log);
+	if (broken)
+		report_failure(r->log, &style, report, broken);
+	report_junit(r->suites, report);
+	return status;
+}
+
+static void add_untested_lab(struct retest *r, const struct lab *lab)
+{
+	static const char reason[] = "it could not be built or run";
+	add_lab(r, &(struct lab_report){ .lab = lab, .fabric = "" }, "failed", reason);
+	fputc('\n', r->log);
+	fprintf(r->suites, " <testsuite name=\"%s\" tests=\"1\" failures=\"1\">\n"
+		"  <testcase classname=\"%s\" name=\"build\"><failure message=\"%s\"/></testcase>\n </testsuite>\n",
+		lab->id, lab->id, reason);
+}
+
+static int retest_all(struct retest *r, struct workspace *w, int jobs)
+{
+	struct err e = { "" };
+	int status = EXIT_PASSED;
+	for (const struct lab *lab = NULL; status != EXIT_WORLD && (lab = roadmap_after(lab));) {
+		size_t reported = json_array_size(r->labs);
+		int is_changed = lab_has_servers(lab) ? 0 : lab_is_changed(w, lab, &e);
+		if (is_changed < 0)
+			return cmd_world(&e);
+		int rc = is_changed ? test_quietly(w, &(struct quiet_test){ lab, jobs, .ctx = r, .use = add_tested_lab }) : 0;
+		if (rc != EXIT_PASSED && reported == json_array_size(r->labs))
+			add_untested_lab(r, lab);
+		if (rc != EXIT_PASSED)
+			status = rc == EXIT_WORLD ? EXIT_WORLD : EXIT_FAILED;
+		fflush(r->log);
+	}
+	if (status == EXIT_PASSED && !json_array_size(r->labs))
+		fprintf(r->log, "No lab differs from its starter, so there is nothing to test.\n");
+	return status;
+}
+
+static int write_report(const char *path, const char *text, struct err *e)
+{
+	struct output_file out;
+	if (output_file_open(&out, path, e) != 0)
+		return -1;
+	fputs(text, out.file);
+	return output_file_close(&out, true, e);
+}
+
+int test_changed_labs(struct workspace *w, int jobs, const char *json_file, const char *junit_file)
+{
+	struct err e = { "" };
+	char *xml = NULL;
+	size_t n = 0;
+	bool is_stdout_taken = (json_file && strcmp(json_file, "-") == 0) || (junit_file && strcmp(junit_file, "-") == 0);
+	struct retest r = { w, is_stdout_taken ? stderr : stdout, open_memstream(&xml, &n), json_array() };
+	if (!r.suites)
+		out_of_memory();
+	fputs(JUNIT_BEGIN, r.suites);
+	int status = retest_all(&r, w, jobs);
+	fputs(JUNIT_END, r.suites);
+	fclose(r.suites);
+	json_t *doc = json_pack("{s:b, s:o}", "passed", status == EXIT_PASSED, "labs", r.labs);
+	char *json = json_dumps(doc, JSON_INDENT(1));
+	if ((json_file && write_report(json_file, json, &e) != 0) || (junit_file && write_report(junit_file, xml, &e) != 0))
+		status = cmd_world(&e);
+	json_decref(doc);
+	free(json);
+	free(xml);
+	return status;
+}

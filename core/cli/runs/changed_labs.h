@@ -1,0 +1,29 @@
+/* changed_labs.h - tests every lab that a learner has worked on, for `dlab test --changed` and the portfolio. */
+#ifndef DLAB_CHANGED_LABS_H
+#define DLAB_CHANGED_LABS_H
+
+#include "report.h"
+#include "workspace.h"
+
+/* 1 if the lab's folder has a source file that is not a starter's, or dlab.json names another program. White space
+ * does not count. 0 if not, or -1 and an error. */
+int lab_is_changed(const struct workspace *, const struct lab *, struct err *);
+/* `dlab test --changed`. The report files may be NULL. Returns the exit status. */
+int test_changed_labs(struct workspace *, int jobs, const char *json_file, const char *junit_file);
+
+/* --- cmd_test.c --- */
+
+struct quiet_test {
+	const struct lab *lab;
+	int jobs;       /* 0: the default */
+	bool is_public; /* omits a course's own tests, records nothing, and stops at a failure or a change of the code */
+	void *ctx;
+	void (*adapt)(void *ctx, size_t test, struct job *); /* before each run, in the process that does it; or NULL */
+	int (*use)(void *ctx, struct lab_report *);          /* returns the exit status */
+};
+
+/* `dlab test LAB`, which prints only errors. Returns what `use` does; without it, EXIT_FAILED if the node cannot be
+ * built or run, or EXIT_WORLD. */
+int test_quietly(struct workspace *, const struct quiet_test *);
+
+#endif
