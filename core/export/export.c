@@ -4,6 +4,7 @@
 
 #include "byzantine_mark.h"
 #include "event_types.h"
+#include "export_player.h"
 #include "plot_svg.h"
 #include "rows.h"
 #include "text.h"
@@ -51,6 +52,8 @@ const struct event *export_next(struct export *x, struct err *e)
 	if (x->at >= x->page_n && next_page(x, e) <= 0)
 		return NULL;
 	stored_links_set(&x->links, x->run, &x->page[x->at]);
+	if (x->ask->redaction)
+		redact_event(x->ask->redaction, &x->page[x->at], &x->texts);
 	return &x->page[x->at++];
 }
 
@@ -67,7 +70,7 @@ struct slice export_type(struct export *x, const struct event *e)
 		return SLICE("");
 	if (!name->s)
 		*name = store_type(x->run, e->type);
-	return *name;
+	return x->ask->redaction ? redact_type(x->ask->redaction, *name) : *name;
 }
 
 /* --- packets --- */
@@ -147,7 +150,8 @@ static bool type_wanted(struct export *x, const struct event *e)
 
 bool export_selects(struct export *x, const struct event *e)
 {
-	return e->t_ns >= x->ask->from_ns && e->t_ns <= x->ask->to_ns && lane_wanted(x, e) && type_wanted(x, e);
+	return e->t_ns >= x->ask->from_ns && e->t_ns <= x->ask->to_ns && lane_wanted(x, e) && type_wanted(x, e) &&
+		!(x->ask->redaction && e->kind == EVENT_LOG);
 }
 
 bool export_wants(struct export *x, const struct event *e)

@@ -29,6 +29,7 @@ struct export_ask {
 	struct export_words nodes, types;
 	uint64_t most;          /* events; 0: the format's own number */
 	const char *path;       /* the run file, as a person would type it; borrowed */
+	struct redaction *redaction; /* for a public page (export_player.h); or NULL */
 };
 
 /* A table from a message's number to a number of the format's own. Numbers of messages in a stranger's file may be

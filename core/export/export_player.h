@@ -18,4 +18,15 @@ uint64_t player_add(struct export *, const char *key, uint64_t *left, struct err
  * message types, because a picture would reveal the others. */
 void export_chart(struct export *, struct buf *json, uint64_t first, uint64_t last, struct err *);
 
+/* --- public_player.c: a player for a page that anyone may read.
+ *
+ * It has only the kinds of events and the fields that are listed there. A node may put anything into a string, such as
+ * a path or a stack trace, so a string is kept only if a client sent it or the lesson has it as a word. Any other
+ * becomes "#1", "#2" and so on, and equal strings stay equal --- */
+int public_player_add(struct buf *page, const char *run_file, const char *lesson, const char *key, struct err *);
+/* For export.c. An event of any other kind becomes an empty EVENT_LOG. The new text is in the arena. */
+void redact_event(struct redaction *, struct event *, struct arena *);
+/* A message's type; borrowed until the export is done. */
+struct slice redact_type(struct redaction *, struct slice type);
+
 #endif

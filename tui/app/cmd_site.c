@@ -5,12 +5,13 @@
 #include "cmd.h"
 #include "course_view.h"
 #include "site.h"
+#include "workspace.h"
 #include "workspace_course.h"
 
 extern const struct command cmd_site;
 
 struct options {
-	bool challenge, no_demos;
+	bool challenge, no_demos, portfolio;
 	const char *course;
 };
 
@@ -22,6 +23,27 @@ static int build(struct site *site, const char *folder, struct err *e)
 		return -1;
 	printf("Wrote %zu pages and %zu demos. Open %s/index.html in a browser.\n", site->pages_n, site->demos.n, folder);
 	return 0;
+}
+
+static int write_portfolio(const struct options *o, const char *folder)
+{
+	struct workspace w;
+	struct site site = { 0 };
+	struct err e = { "" };
+	if (o->course || o->challenge || o->no_demos)
+		return cmd_usage(&cmd_site, "--portfolio cannot be combined with other options");
+	if (course_follow_here(false, false, &e) != 0 || workspace_open(&w, &e) != 0)
+		return cmd_world(&e);
+	arena_init(&site.arena);
+	int status = w.doc ? EXIT_PASSED : cmd_usage(&cmd_site, "--portfolio needs a workspace; `dlab new` creates one");
+	if (w.doc && (site_build_portfolio(&site, &w, &e) != 0 || site_write(&site, folder, &e) != 0))
+		status = cmd_world(&e);
+	if (status == EXIT_PASSED)
+		printf("Wrote a portfolio of %zu lab%s. Open %s/index.html in a browser.\n", site.files_n - 1,
+			site.files_n == 2 ? "" : "s", folder);
+	site_close(&site);
+	workspace_close(&w);
+	return status;
 }
 
 static int run(int argc, char **argv)
@@ -37,6 +59,8 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_site, "expected one folder, as in `dlab site course`");
 	if (site_check_folder(words.word[0], &e) != 0)
 		return cmd_usage(&cmd_site, "%s", e.text);
+	if (o.portfolio)
+		return write_portfolio(&o, words.word[0]);
 	struct course *course = o.course ? course_load_source(o.course, &e) : NULL;
 	if (o.course && !course)
 		return cmd_usage(&cmd_site, "%s", e.text);
@@ -54,13 +78,16 @@ static const struct cmd_option options[] = {
 	  .help = "leave the steps, Break its and protocol pages out of the lessons" },
 	{ .name = "no-demos", OPTION_FLAG(struct options, no_demos),
 	  .help = "leave out the demos, which take most of the time and space" },
+	{ .name = "portfolio", OPTION_FLAG(struct options, portfolio),
+	  .help = "instead, test this workspace's labs, and show those that pass: their rules, faults, speed and a replay, "
+		"but no source, logs, paths or tests of a course" },
 	{ 0 },
 };
 
 const struct command cmd_site = {
 	.name = "site",
-	.arguments = "DIR [--course DIR] [--challenge] [--no-demos]",
-	.summary = "Write the course as a static web site",
+	.arguments = "DIR [--course DIR] [--challenge] [--no-demos] [--portfolio]",
+	.summary = "Write the course, or your portfolio, as a static web site",
 	.help = "Writes the roadmap, the lessons with their figures and demos, the glossary, "
 		"the manual and a search page.\n"
 		"The pages work without a server or a network, and contain no solutions or hints.\n"

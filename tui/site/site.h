@@ -65,6 +65,7 @@ void site_markup(struct site *, const struct site_page *, struct slice markdown,
 
 /* --- site_layout.c: whole pages --- */
 
+extern const char *const site_style; /* CSS */
 /* Adds the file of every page, the roadmap, the lists of demos and manual pages, and the search. */
 int site_build_pages(struct site *, struct err *);
 /* The HTML that leads from a demo's page to its lesson and to the rest of the site, in the arena. */
@@ -74,6 +75,12 @@ const char *site_demo_links(struct site *, const struct scenario *);
 
 /* Plays each demo, or reads its recording, and adds its page. */
 int site_build_demos(struct site *, struct err *);
+
+/* --- site_portfolio.c --- */
+
+/* Tests the workspace's labs, and adds index.html and a page for each lab that passes. It needs only the arena. */
+struct workspace;
+int site_build_portfolio(struct site *, struct workspace *, struct err *);
 
 /* --- site_folder.c --- */
 

@@ -19,6 +19,8 @@
 
 enum { MARKDOWN_MAX = 1 << 20 };
 
+const char *const site_style = website_css;
+
 static void begin_page(struct buf *b, const char *title)
 {
 	buf_str(b, "<!DOCTYPE html>\n<html lang=\"en\" data-language=\"python\">\n<head>\n<meta charset=\"utf-8\">\n"
