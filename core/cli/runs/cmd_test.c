@@ -28,11 +28,13 @@
 #include "prebuild.h"
 #include "report.h"
 #include "road.h"
+#include "scenario_files.h"
 #include "scenario_set.h"
 #include "server_lab.h"
 #include "standing.h"
 #include "status_line.h"
 #include "stranger.h"
+#include "study.h"
 #include "test_events.h"
 #include "text.h"
 #include "vtime.h"
@@ -723,8 +725,16 @@ static int exit_status(const struct plan *p)
 /* Only to a person: what a file or a pipe gets is the report. */
 static void offer_more(const struct plan *p)
 {
-	if (p->style.terminal && p->progress && exit_status(p) == EXIT_PASSED)
-		printf("%sdlab next%s shows your next step\n", p->style.dim, p->style.off);
+	if (!p->style.terminal || !p->progress || exit_status(p) != EXIT_PASSED)
+		return;
+	struct buf offer = BUF_EMPTY, lines = BUF_EMPTY;
+	if (road_is_done(p->lab, p->progress))
+		puzzles_offer(&offer, p->lab->id);
+	if (offer.n)
+		study_print_line(&lines, &p->style, "", "%s", buf_cstr(&offer));
+	printf("%s%sdlab next%s shows your next step\n", buf_cstr(&lines), p->style.dim, p->style.off);
+	buf_done(&offer);
+	buf_done(&lines);
 }
 
 static int run_plan(struct plan *p, struct err *e)
