@@ -3,7 +3,7 @@
 #include "compare.h"
 #include "scenario.h"
 
-enum { FRAME_H = 2, CONTEXT_H = 2, MARGIN_W = 2, MARK_W = 2, CONTINUATION_W = 4, CLUSTER_MIN_H = 13 };
+enum { FRAME_H = 2, MARGIN_W = 2, MARK_W = 2, CONTINUATION_W = 4, CLUSTER_MIN_H = 13 };
 
 /* Lays the lines out from row 0, and draws those that fall into the window. */
 struct page {
@@ -82,15 +82,18 @@ struct rect view_code(struct dash *d, struct grid *g, struct rect r)
 		return r;
 	struct page all = { .window = { r.x + MARGIN_W, r.y + 1, r.w - 2 * MARGIN_W, r.h - FRAME_H } };
 	lay_out(&all, d->listed, is_open);
-	int strip_h = int_max(r.h - CLUSTER_MIN_H - FRAME_H, int_min(all.changed_rows + CONTEXT_H, r.h / 4));
+	struct rect screen = grid_clip(g, r);
+	int spare_h = r.h - CLUSTER_MIN_H - FRAME_H, least_h = int_max(1, int_min(all.changed_rows, r.h / 4));
 	if (!is_open)
-		all.window.h = int_min(all.rows, int_max(strip_h, 1));
+		all.window.h = int_min(all.rows, int_max(spare_h, least_h));
+	all.window.y -= !is_open && spare_h < least_h; /* the cluster needs the line of the title */
 	int top = all.first_changed - int_max(all.window.h - all.changed_rows + 1, 0) / 2;
 	top = int_max(0, int_min(d->listing == LISTING_SCROLLED ? d->scroll : top, all.rows - all.window.h));
 	if (is_open && !d->help)
 		d->scroll = top;
 	lay_out(&(struct page){ .grid = g, .window = all.window, .top = top }, d->listed, is_open);
-	int h = all.window.h + FRAME_H;
-	draw_frame(d, g, (struct rect){ r.x, r.y, r.w, h }, is_open && top > 0, is_open && top + all.window.h < all.rows);
-	return (struct rect){ r.x, r.y + h, r.w, r.h - h };
+	struct rect frame = { r.x, all.window.y - 1, r.w, all.window.h + FRAME_H };
+	draw_frame(d, g, frame, is_open && top > 0, is_open && top + all.window.h < all.rows);
+	g->clip = screen;
+	return (struct rect){ r.x, frame.y + frame.h, r.w, r.y + r.h - frame.y - frame.h };
 }
