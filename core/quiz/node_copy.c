@@ -164,7 +164,7 @@ int node_copy_of_question(struct node_copy *c, const struct quiz_request *reques
 		rc = node_copy_write_line(c, q->file, buf_cstr(&text), q->line, q->compiled, e);
 	free(path);
 	buf_done(&text);
-	return rc == 0 && node_copy_build(c, e) == 0 ? 0 : -1;
+	return rc == 0 ? node_copy_build(c, e) : -1;
 }
 
 int node_copy_run(struct node_copy *c, struct job *j, struct err *e)

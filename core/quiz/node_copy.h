@@ -22,7 +22,7 @@ int node_copy_write_line(struct node_copy *, const char *file, const char *origi
 	struct err *);
 /* 0; 1 and an error if the code does not build; -1 and an error. */
 int node_copy_build(struct node_copy *, struct err *);
-/* Opens and builds a copy with the question's change, or without a change if the question is NULL. */
+/* Opens and builds a copy with the question's change, or with none if that is NULL. Returns as node_copy_build. */
 int node_copy_of_question(struct node_copy *, const struct quiz_request *, const struct question *, struct err *);
 /* Runs the job on sim, with this node. -1 and an error if the environment fails. */
 int node_copy_run(struct node_copy *, struct job *, struct err *);

@@ -38,6 +38,7 @@ struct quiz {
 	size_t n;
 	size_t changes, tried; /* how many the source allows, and how many the search has run */
 	const char *failed_test; /* the unchanged node does not pass it, so there was no search; or NULL */
+	bool fails_to_build;     /* with an error: the code is to blame for it */
 	bool is_remembered;
 };
 

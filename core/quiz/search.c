@@ -7,7 +7,8 @@
 #include "shrink.h"
 
 enum { STORM_SEEDS = 8, TURN_COST = 2000, HANG_COST = 10000, OTHER_FAILURES_MAX = 2 };
-enum { RANK_MIN = 35, RANK_ONLY_AFTER_FAULTS = 45, RANK_PER_TURN = 25, RANK_PER_NEIGHBOUR = 6 };
+/* A change needs RANK_MIN to be tried at all, and loses its turns when it has sunk to RANK_LAST. */
+enum { RANK_MIN = 35, RANK_LAST = 15, RANK_ONLY_AFTER_FAULTS = 45, RANK_PER_TURN = 25, RANK_PER_NEIGHBOUR = 6 };
 
 /* In the sandbox. A build includes the first starts of its program. */
 static const struct { int build_ms, start_ms, event_us; } costs[SYNTAXES] = {
@@ -53,9 +54,13 @@ struct observation {
 	struct attack_steps steps;
 };
 
-static bool is_fault(const struct event *e)
+/* Even a test without faults ends with a heal. */
+static bool is_fault(const struct trace *trace, const struct event *e)
 {
-	return e->kind == EVENT_FAULT || e->kind == EVENT_KILL || e->kind == EVENT_PAUSE || event_is_lie(e) ||
+	struct fault faults[2];
+	if (event_faults(trace_lanes(trace), e, faults) > 0)
+		return !fault_has(faults->kind, FAULT_REPAIR);
+	return e->kind == EVENT_KILL || e->kind == EVENT_PAUSE || event_is_lie(e) ||
 		(e->kind == EVENT_DROP && e->why != DROP_END) || (e->kind == EVENT_RECV && e->why == 1) ||
 		(e->kind == EVENT_NOTE && slice_starts_with(e->text, "Byzantine fault"));
 }
@@ -112,7 +117,7 @@ static void observe(void *ctx, const struct trace *trace, const struct history *
 		const struct event *e = trace_at(trace, seq);
 		int64_t number;
 		starts += e->kind == EVENT_START;
-		o->follows_fault |= is_fault(e) && (b || e->t_ns <= o->job.result.t_ns);
+		o->follows_fault |= is_fault(trace, e) && (b || e->t_ns <= o->job.result.t_ns);
 		size_t mark = strlen(PROBE_MARK);
 		if (b && e->kind == EVENT_LOG && slice_starts_with(e->text, PROBE_MARK) &&
 			slice_int((struct slice){ e->text.s + mark, e->text.n - mark }, &number) &&
@@ -291,7 +296,7 @@ static bool add_question(struct finder *f, size_t change, const struct baseline 
 	struct question_search *s = f->s;
 	struct arena *a = &s->quiz->arena;
 	uint64_t hash = hash_bytes((uint64_t)failure->t_ns, failure->seen, failure->seen ? strlen(failure->seen) : 0);
-	if (is_repeat(f, hash) || !needs_its_faults(f, b) || !passes_without_faults(f))
+	if (is_repeat(f, hash) || !passes_without_faults(f))
 		return false;
 	struct question q = question_of(a, &f->all.change[change], b);
 	char *run_file = quiz_run_file(s->quiz, s->request, s->quiz->n);
@@ -299,8 +304,9 @@ static bool add_question(struct finder *f, size_t change, const struct baseline 
 	q.run_file = run_file;
 	run(&o, &s->changed, b);
 	question_take_verdict(a, &q, &o.job.result);
-	bool is_question = breaks_safety(&o.job.result) &&
-		short_answer_find(s, &q, row_of(b->test, &o.job.result), &o.steps) != ANSWER_NEEDS_NO_FAULT &&
+	enum answer_outcome answer = !breaks_safety(&o.job.result) ? ANSWER_NEEDS_NO_FAULT :
+		short_answer_find(s, &q, row_of(b->test, &o.job.result), &o.steps);
+	bool is_question = (answer == ANSWER_FOUND || (answer == ANSWER_NONE && needs_its_faults(f, b))) &&
 		verdict_of(f, &s->real, b) == VERDICT_PASS;
 	result_done(&o.job.result);
 	if (is_question) {
@@ -359,7 +365,7 @@ static size_t best_change(const struct finder *f)
 {
 	size_t best = f->all.n;
 	for (size_t i = 0; i < f->all.n; i++)
-		if (!f->state[i].is_over && (best == f->all.n || f->all.change[i].rank > f->all.change[best].rank))
+		if (!f->state[i].is_over && f->all.change[i].rank > (best < f->all.n ? f->all.change[best].rank : RANK_LAST))
 			best = i;
 	return best;
 }
@@ -370,7 +376,9 @@ void search_questions(struct question_search *s)
 	struct finder f = { .s = s, .all = line_changes_find(&quiz->arena, &s->files) };
 	f.state = arena_zero(&quiz->arena, (f.all.n + 1) * sizeof *f.state);
 	quiz->changes = f.all.n;
-	s->has_failed = node_copy_of_question(&s->real, s->request, NULL, s->err) != 0;
+	int built = node_copy_of_question(&s->real, s->request, NULL, s->err);
+	s->has_failed = built != 0;
+	quiz->fails_to_build = built > 0;
 	run_baselines(&f);
 	s->spent = s->spent < s->budget / 2 ? s->spent : s->budget / 2; /* long tests must leave room for some changes */
 	for (size_t i = 0; i < f.all.n; i++)

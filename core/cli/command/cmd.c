@@ -235,7 +235,7 @@ static bool is_usable(const struct lab *lab)
 
 static bool needs_learners_node(const struct command *c)
 {
-	return word_in(c->name, "next watch solution compare reset");
+	return word_in(c->name, "next watch solution compare quiz reset");
 }
 
 bool cmd_refuse_container_file(const struct command *c, const char *word)

@@ -244,6 +244,7 @@ static int quiz_lab(const struct workspace *w, const struct lab *lab, const stru
 	if (has_begun)
 		fputs(style_of(stderr).terminal ? "\r\033[K\n" : "", stderr);
 	rc = stop_signal ? 0 : rc != 0 ? cmd_world(&e) : present(&quiz, &request, o);
+	rc = quiz.fails_to_build ? EXIT_FAILED : rc;
 	quiz_done(&quiz);
 	free(folder);
 	if (stop_signal) { /* the copies are gone, so the signal can have its usual effect */

@@ -13,7 +13,7 @@
 const struct manual_group manual_groups[] = {
 	{ "Learn", "new",
 	  TOPICS("workspace", "install", "testing", "sdk", "go", "java", "javascript", "rust", "protocol", "bench",
-		"capstone", "serving", "data", "glossary", "systems") },
+		"quiz", "capstone", "serving", "data", "glossary", "systems") },
 	{ "Debug", "replay",
 	  TOPICS("debugging", "troubleshooting", "dashboard", "live", "pictures", "faults", "fault-models", "limits",
 		"reports", "fast-starts") },

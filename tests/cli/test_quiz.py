@@ -1,0 +1,229 @@
+#!/usr/bin/env python3
+"""`dlab quiz` on an instructor's lab, with a node of several files that uses no SDK.
+
+DLAB_SOAK=1 adds the reference of exactly-once in each language.
+"""
+import contextlib
+import json
+import os
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import DLAB, ROOT, SOAK, Case, dlab, main
+from tmux_terminal import Terminal
+
+LAB = """lab: 1
+name: tally
+title: a counter on n1
+
+part: count
+title: each add counts once
+workload: counter
+nodes: 2
+clients: 1
+requests: 12
+
+test: count-calm
+points: 40
+
+test: count-duplicates
+points: 30
+rate: 40
+faults: duplicate nodes > nodes 100%
+
+test: count-crash
+points: 30
+requests: 20
+rate: 40
+timeout: 50ms
+faults: 200ms kill n1 for 20ms
+"""
+NODE = '''import json, os, sys
+sys.path.insert(0, "shared")
+import disk
+
+state = disk.load() or {"value": 0, "seen": []}
+
+
+def send(msg, dest, body):
+    print(json.dumps({"src": msg["dest"], "dest": dest, "body": body}), flush=True)
+
+
+def apply(key, request):
+    if request["type"] == "read":
+        return {"type": "read_ok", "value": state["value"]}
+    if key not in state["seen"]:  # costs $1 \x1b[2J
+        state["seen"].append(key)
+        state["value"] += request["delta"]
+        disk.save(state)
+    return {"type": "add_ok"}
+
+
+for line in sys.stdin:
+    msg = json.loads(line)
+    body = msg["body"]
+    if body["type"] == "init":
+        send(msg, msg["src"], {"type": "init_ok", "in_reply_to": body["msg_id"]})
+    elif body["type"] == "result":
+        send(msg, body["client"], body["reply"])
+    elif body["type"] == "forward":
+        reply = dict(apply([body["client"], body["id"]], body["request"]), in_reply_to=body["id"])
+        send(msg, msg["src"], {"type": "result", "client": body["client"], "reply": reply})
+    elif msg["dest"] == "n1":
+        send(msg, msg["src"], dict(apply([msg["src"], body["msg_id"]], body), in_reply_to=body["msg_id"]))
+    else:
+        send(msg, "n1", {"type": "forward", "client": msg["src"], "id": body["msg_id"], "request": body})
+    send(msg, "dlab", {"type": "done"})
+'''
+DISK = '''import json, os
+PATH = os.environ["DLAB_DATA_DIR"] + "/state"
+
+
+def load():
+    return json.load(open(PATH)) if os.path.exists(PATH) else None
+
+
+def save(state):
+    with open(PATH, "w") as file:
+        json.dump(state, file)
+'''
+
+
+def make_workspace(folder):
+    files = {"labs/tally/lab.txt": LAB, "tally/node.py": NODE, "shared/disk.py": DISK,
+             "dlab.json": json.dumps({"labs": {"tally": {"run": ["python3", "-S", "tally/node.py"]}}})}
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+
+
+def contents(folder):
+    return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*")
+            if path.is_file() and ".dlab/quiz" not in str(path)}
+
+
+class Quiz(Case):
+    @classmethod
+    def setUpClass(cls):
+        """The one search that most tests share."""
+        scratch = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(scratch.cleanup)
+        cls.searched = Path(scratch.name)
+        make_workspace(cls.searched)
+        cls.untouched = contents(cls.searched)
+        cls.listing = dlab("quiz tally --json", cwd=cls.searched)
+        cls.questions = json.loads(cls.listing.stdout)["questions"]
+
+    def setUp(self):
+        super().setUp()
+        self.work = self.folder / "my work"
+        self.env = {"TMPDIR": str(self.folder / "tmp")}
+        (self.folder / "tmp").mkdir()
+        shutil.copytree(self.searched, self.work)
+
+    def tearDown(self):
+        self.assertEqual(list((self.folder / "tmp").iterdir()), [])
+
+    def number_of(self, text):
+        return next(i + 1 for i, question in enumerate(self.questions) if text in question["before"])
+
+    def test_one_question_is_about_the_guard_and_one_about_storage(self):
+        self.assertEqual(len(self.questions), 2)
+        self.assertIn("only two questions", self.listing.stderr)
+        self.assertEqual(self.questions[self.number_of("not in") - 1]["after"].split("#")[0], "    if True:  ")
+        self.assertEqual(contents(self.searched), self.untouched)
+
+    def test_each_change_fails_only_under_faults(self):
+        for question in self.questions:
+            self.assertEqual(list(question), ["file", "line", "before", "after", "rule"])
+            path = self.work / question["file"]
+            text = path.read_text()
+            self.assertEqual(text.split("\n")[question["line"] - 1], question["before"])
+            path.write_text(text.replace(question["before"], question["after"]))
+            self.dlab("test tally -j 1 --no-shrink --json out.json", status=1, env={"DLAB_RERUN": "0"})
+            calm, *others = (test["runs"][0] for test in json.loads((self.work / "out.json").read_text())["tests"])
+            self.assertEqual(calm["verdict"], "passed")
+            self.assertIn("safety", [run.get("kind") for run in others])
+            path.write_text(text)
+
+    def test_the_questions_are_remembered_until_the_code_changes(self):
+        self.assertNotIn("Changing one line", self.dlab("quiz tally --json"))
+        (self.work / "shared/disk.py").write_text(DISK.replace("json.dump(state, file)", "json.dump(None, file)"))
+        self.assertIn("does not pass tally yet: it fails the test count-crash", self.says("quiz tally", status=1))
+
+    def test_another_path_and_a_damaged_memory_give_the_same_questions(self):
+        memory = self.work / ".dlab/quiz/tally.json"
+        first = memory.read_text()
+        memory.write_text(first[:100])
+        self.assertIn("Changing one line", self.dlab("quiz tally --json"))
+        self.assertEqual(memory.read_text(), first)
+
+    def test_every_answer_wins(self):
+        self.assertEqual(self.says("quiz tally", typed="h\nh\n\n" * 2).count("Solved: "), 2)
+        self.assertEqual(contents(self.work), self.untouched)
+
+    def test_without_input_it_lists_the_questions_and_no_answer(self):
+        listed = self.dlab("quiz tally")
+        self.assertRegex(listed, r"def apply(.*\n)+- +if key not in .*\n\+ +if True:")
+        self.assertNotRegex(listed, "\x1b|duplicate")
+
+    def test_a_question_without_a_short_answer_shows_the_run(self):
+        memory = self.work / ".dlab/quiz/tally.json"
+        remembered = json.loads(memory.read_text())
+        remembered["questions"][0]["setup"] = ""
+        memory.write_text(json.dumps(remembered))
+        self.assertNotIn("dlab open", self.says("quiz tally --question 1", typed="h\nq\n"))
+        shown = self.says("quiz tally --question 1", typed="h\nh\n")
+        self.assertRegex(shown, "failed: linearizability.*dlab open .dlab/quiz/tally-1.db")
+
+    def test_an_attack_on_the_screen(self):
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.work, [DLAB, "quiz", "tally", "--question", self.number_of("not in")], 80, 24)
+            terminal.wait("(?s)def apply.*Enter starts")
+            terminal.press("Enter")
+            terminal.wait(r"(?s)\+ +if True:.*Goal: ")
+            terminal.press(":duplicate 100%\r", ":n2 add delta=5\r")
+            terminal.wait("add_ok")
+            terminal.press(":n1 read\r")
+            terminal.wait("Solved: ")
+            terminal.press(":quit!\r")
+            terminal.wait("(?s)Solved.*status=0")
+
+    def test_ctrl_c_leaves_nothing_behind(self):
+        shutil.rmtree(self.work / ".dlab")
+        with subprocess.Popen([DLAB, "quiz", "tally"], cwd=self.work, env={**os.environ, **self.env}, text=True,
+                              stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, start_new_session=True,
+                              preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as quiz:
+            self.assertIn("Changing one line", quiz.stderr.readline())
+            os.killpg(quiz.pid, signal.SIGINT)
+            self.assertEqual(quiz.wait(), -signal.SIGINT)
+        self.assertFalse((self.work / ".dlab/quiz/tally.json").exists())
+
+    def test_refusals(self):
+        self.assertIn("no node for raft here", self.says("quiz raft", status=2))
+        self.assertIn("no question 3", self.says("quiz tally --question 3", status=2))
+        (self.work / "dlab.json").write_text('{"labs": {"tally": {"run": ["true"], "build": ["false"]}}}')
+        self.assertIn("does not build", self.says("quiz tally", status=1))
+        (self.work / "tally/node.py").unlink()
+        self.assertIn("found no code of tally", self.says("quiz tally", status=3))
+
+
+@unittest.skipUnless(SOAK, "set DLAB_SOAK=1")
+class Languages(Case):
+    def test_every_language_gets_questions_whose_answers_win(self):
+        tools = {"python": "python3", "c": "cc", "go": "go", "javascript": "node", "java": "javac", "rust": "cargo"}
+        for language in (name for name, tool in tools.items() if shutil.which(tool)):
+            self.dlab("new", language, "--lang", language)
+            [reference] = (path for path in (ROOT / "solutions/exactly-once" / language).iterdir()
+                           if path.name != "go.mod")
+            [starter] = (path for path in (self.work / language).rglob(reference.name) if "exactly" in str(path))
+            starter.write_text(self.dlab("solution exactly-once --anyway --raw", cwd=language))
+            self.assertIn("Solved: ", self.dlab("quiz exactly-once", cwd=language, typed="h\nh\n\n" * 3), language)
+
+
+if __name__ == "__main__":
+    main()
