@@ -86,7 +86,8 @@ static void warn_of_lab(const struct err *e)
 static int run_in_course(const struct command *c, int argc, char **argv)
 {
 	bool shows_roadmap = word_in(c->name, "next list plan guide hint open");
-	bool uses_labs = word_in(c->name, "test explore watch demo replay debug export shrink run compare quiz solution reset");
+	bool uses_labs = word_in(c->name,
+		"test explore watch demo replay debug export shrink run compare quiz solution reset");
 	bool has_own_node = false;
 	struct err e;
 	for (int i = 0; i < argc; i++)

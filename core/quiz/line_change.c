@@ -225,10 +225,11 @@ static void scan_statement(struct scan *s, struct slice code)
 	struct line_change *c = is_removed ? add(s, from, to, RANK_STATEMENT) : NULL;
 	if (c) {
 		const char *dead = arena_printf(s->arena, "if false { %.*s }", SLICE_ARG(span(s->file->text, from, to)));
+		const char *nothing = syntax == SYNTAX_PYTHON ? "pass" : ";";
 		c->is_statement = true;
 		c->rank += c->is_storage ? RANK_STORAGE - RANK_STATEMENT : 0;
 		c->shown = "";
-		c->compiled = replace(s, c->line, from, to, syntax == SYNTAX_PYTHON ? "pass" : syntax == SYNTAX_GO ? dead : ";");
+		c->compiled = replace(s, c->line, from, to, syntax == SYNTAX_GO ? dead : nothing);
 	}
 	if (code_starts_with(code, "return"))
 		scan_value(s, from + strlen("return"), end);

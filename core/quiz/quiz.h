@@ -12,6 +12,9 @@
 #include "lab.h"
 #include "workspace.h"
 
+/* The folder in which a question's puzzle stores its runs, so that they are not taken for the learner's. */
+#define QUIZ_RUNS_VARIABLE "DLAB_QUIZ_RUNS"
+
 enum { QUIZ_QUESTIONS = 3, QUIZ_FULL_BUDGET = 100 };
 
 /* The strings are in the quiz's arena. Those from the source are the user's text, and may hold any character. */

@@ -269,7 +269,7 @@ static struct question question_of(struct arena *a, const struct line_change *c,
 	size_t from = file->start[c->function], to = file->start[end > c->line ? end : c->line + 1];
 	return (struct question){ .file = file->path, .line = c->line + 1, .after = c->shown, .compiled = c->compiled,
 		.before = arena_copy(a, source_text_line(file, c->line)).s, .function_line = c->function + 1,
-		.function = arena_printf(a, "%.*s%s", (int)(to - from), file->text + from, file->text[to - 1] == '\n' ? "" : "\n"),
+		.function = arena_printf(a, "%.*s\n", (int)(to - from) - (file->text[to - 1] == '\n'), file->text + from),
 		.test = b->test->id, .seed = b->seed,
 		.hint = arena_printf(a, "the test %s catches it: %s.", b->test->id, b->test->title ? b->test->title : "") };
 }

@@ -98,7 +98,7 @@ class WorkloadNames(WorkspaceTest):
     def test_every_command_that_takes_a_lab_leads_to_it(self):
         (self.work / "kv.scenario").write_text("scenario: 1\nlab: lin-kv\n\ncaption: A crash.\nkill n1\n")
         commands = [f"{name} lin-kv" for name in ("list", "guide", "next", "test", "watch", "hint", "solution", "reset",
-                                                  "compare", "replay", "shrink", "debug", "export --as json")]
+                                                  "compare", "quiz", "replay", "shrink", "debug", "export --as json")]
         for command in *commands, "grade . --labs lin-kv", "test --scenario kv.scenario":
             with self.subTest(command):
                 self.assertIn("The lab that teaches it is raft-kv", self.says(command, status=2))

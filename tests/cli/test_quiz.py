@@ -42,10 +42,12 @@ rate: 40
 timeout: 50ms
 faults: 200ms kill n1 for 20ms
 """
-NODE = '''import json, os, sys
+NODE = '''import contextlib, json, sys
 sys.path.insert(0, "shared")
 import disk
 
+with contextlib.suppress(OSError):
+    open("stray", "w").close()
 state = disk.load() or {"value": 0, "seen": []}
 
 
@@ -163,7 +165,7 @@ class Quiz(Case):
         self.assertEqual(memory.read_text(), first)
 
     def test_every_answer_wins(self):
-        self.assertEqual(self.says("quiz tally", typed="h\nh\n\n" * 2).count("Solved: "), 2)
+        self.assertEqual(self.says("quiz tally", typed="h\nh\n" * 2).count("Solved: "), 2)
         self.assertEqual(contents(self.work), self.untouched)
 
     def test_without_input_it_lists_the_questions_and_no_answer(self):
@@ -222,7 +224,7 @@ class Languages(Case):
                            if path.name != "go.mod")
             [starter] = (path for path in (self.work / language).rglob(reference.name) if "exactly" in str(path))
             starter.write_text(self.dlab("solution exactly-once --anyway --raw", cwd=language))
-            self.assertIn("Solved: ", self.dlab("quiz exactly-once", cwd=language, typed="h\nh\n\n" * 3), language)
+            self.assertIn("Solved: ", self.dlab("quiz exactly-once", cwd=language, typed="h\nh\n" * 3), language)
 
 
 if __name__ == "__main__":

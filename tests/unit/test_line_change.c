@@ -119,7 +119,7 @@ static void test_the_changes_of_each_language(void **state)
 	}
 }
 
-static void test_a_guard_on_the_protocol_ranks_above_validation_and_sends(void **state)
+static void test_a_guard_ranks_above_validation_and_sends(void **state)
 {
 	struct fixture *f = *state;
 	add_file(f, "raft/a.py", "def f(m):\n    if type(m) is not dict:\n        return\n    if m.term < term:\n"
@@ -173,7 +173,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_the_changes_of_each_language, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(test_a_guard_on_the_protocol_ranks_above_validation_and_sends, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_a_guard_ranks_above_validation_and_sends, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_the_files_are_the_labs_and_those_it_imports, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_every_prefix_of_a_file_can_be_scanned, set_up, tear_down),
 	};

@@ -229,6 +229,7 @@ static bool hear_attack(struct transcript *t)
 	size_t room = 0;
 	int hints = 0;
 	variables_expand(&hint, &r->variables, &r->demo->lanes, r->demo->hint);
+	setvbuf(stdin, NULL, _IONBF, 0); /* the rest of the input may be for the next question of a quiz */
 	printf("Type commands as in `dlab run`, and then an empty line. h gives a hint.\n");
 	while (hints < 2 && !t->session->ended && fflush(stdout) == 0 && getline(&line, &room, stdin) > 0) {
 		line[strcspn(line, "\r\n")] = '\0';

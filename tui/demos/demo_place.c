@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "files.h"
+#include "quiz.h"
 #include "scratch.h"
 #include "workspace.h"
 
@@ -56,6 +57,8 @@ bool demo_place_read(struct buf *out)
 char *demo_runs(struct locked_folder *fallback, struct err *e)
 {
 	struct workspace w;
+	if (getenv(QUIZ_RUNS_VARIABLE))
+		return xstrdup(getenv(QUIZ_RUNS_VARIABLE));
 	if (workspace_open(&w, e) != 0)
 		return NULL;
 	struct err ignored;

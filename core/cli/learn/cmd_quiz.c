@@ -133,6 +133,7 @@ static int attack(const struct quiz_request *request, const struct question *q, 
 	int rc = node_copy_of_question(&changed, request, q, &e);
 	if (rc == 0 && (rc = node_copy_of_question(&real, request, NULL, &e)) == 0) {
 		path = xasprintf("%s/question-%zu.scenario", changed.folder.path, number);
+		setenv(QUIZ_RUNS_VARIABLE, changed.folder.path, 1);
 		print_puzzle(&puzzle, q, &changed, &real);
 		rc = file_write_new(path, buf_as_slice(&puzzle), &e);
 	}
