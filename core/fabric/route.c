@@ -42,7 +42,7 @@ void router_done(struct router *r)
 
 void assert_no_message_vanished(const struct router *r)
 {
-	size_t n = link_pending_messages(r->link);
+	size_t n = link_pending_messages(r->link) + single_faults_held(&r->single);
 	for (const struct route_node *node = r->node; node < r->node + r->cluster->lanes->nodes; node++) {
 		assert(node->phase != NODE_DOWN || (node->held.n == 0 && input_queue_is_empty(&node->inputs)));
 		assert(node->phase != NODE_READY || node->paused || node->held.n == 0);
@@ -50,7 +50,7 @@ void assert_no_message_vanished(const struct router *r)
 		for (size_t i = 0; i < node->held.n; i++)
 			n += node->held.items[i].kind == ITEM_MESSAGE;
 	}
-	assert(r->single.rules ? r->in_flight >= (int64_t)n : r->in_flight == (int64_t)n); /* a rule may hold some */
+	assert(r->in_flight == (int64_t)n);
 }
 
 /* --- the queue of events that next() will give --- */

@@ -31,6 +31,14 @@ void single_faults_done(struct single_faults *s)
 	free(s->sent);
 }
 
+size_t single_faults_held(const struct single_faults *s)
+{
+	size_t n = 0;
+	for (size_t i = 0; i < s->rules; i++)
+		n += s->rule[i].held_n;
+	return n;
+}
+
 static bool matches(const struct fault *f, const struct link_item *item)
 {
 	return fault_matches_message(f, item->src, item->dst, item->body);

@@ -25,6 +25,8 @@ enum { SINGLE_HELD_MAX = 10000 };
 enum single_outcome { SINGLE_PASSES, SINGLE_LOST, SINGLE_TAKEN };
 
 void single_faults_done(struct single_faults *);
+/* How many copies of messages the holds have. */
+size_t single_faults_held(const struct single_faults *);
 /* The body is borrowed until single_faults_done. */
 void single_faults_sent(struct single_faults *, const struct link_item *);
 /* Acts on a fault on one message or a heal, and ignores others. False: it has nothing to deliver or redeliver. */
