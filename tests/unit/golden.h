@@ -1,4 +1,4 @@
-/* Compares a screen with its file in tests/golden/screens, as `same_as_golden` in harness.bash does for scripts. */
+/* Compares a text with its file in tests/golden, as `same_as_golden` in harness.bash does for scripts. */
 #ifndef DLAB_TEST_GOLDEN_H
 #define DLAB_TEST_GOLDEN_H
 
@@ -21,14 +21,14 @@ static inline bool golden_diff(const char *expected, const char *actual)
 	return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
-/* Prints any difference. With GOLDEN=write, the screen replaces the file. */
-static inline bool golden_matches(const char *name, const struct buf *screen)
+/* Prints any difference. With GOLDEN=write, the text replaces the file. */
+static inline bool golden_file_matches(const char *folder, const char *name, const struct buf *text)
 {
 	const char *mode = getenv("GOLDEN");
 	bool renews = mode && strcmp(mode, "write") == 0;
-	char *expected = xasprintf("%s/golden/screens/%s.txt", DLAB_TESTS, name), *actual = xasprintf("%s.actual", name);
+	char *expected = xasprintf("%s/golden/%s/%s.txt", DLAB_TESTS, folder, name), *actual = xasprintf("%s.actual", name);
 	struct err e = { "it differs. If that is intended, run `make golden`" };
-	bool matches = file_replace(renews ? expected : actual, buf_as_slice(screen), &e) == 0 &&
+	bool matches = file_replace(renews ? expected : actual, buf_as_slice(text), &e) == 0 &&
 		(renews || golden_diff(expected, actual));
 	if (!matches)
 		printf("FAILED golden %s: %s\n", name, e.text);
@@ -36,6 +36,11 @@ static inline bool golden_matches(const char *name, const struct buf *screen)
 	free(actual);
 	free(expected);
 	return matches;
+}
+
+static inline bool golden_matches(const char *name, const struct buf *screen)
+{
+	return golden_file_matches("screens", name, screen);
 }
 
 #endif
