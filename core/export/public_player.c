@@ -7,7 +7,10 @@
 #include "out_of_memory.h"
 
 #define WORD_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
-#define PROTOCOL_WORDS "type msg_id in_reply_to error code state role term apply show what cells at text tone settled"
+#define PROTOCOL_WORDS \
+	"type msg_id in_reply_to ok error code state role term apply show what cells at text tone settled"
+
+enum { NAME_BYTES_MAX = 64 };
 
 struct redaction {
 	json_t *words; /* owned; maps each string that was met, or may be shown, to the one that is shown */
@@ -26,11 +29,13 @@ static void allow_words(struct redaction *r, const char *text)
 /* A learner's own name for a field or a message, such as "last_sent", may join the lesson's words. */
 static bool joins_words(const struct redaction *r, struct slice name)
 {
-	const char *joint = memchr(name.s, '_', name.n);
-	struct slice first = { name.s, joint ? (size_t)(joint - name.s) : name.n };
-	const char *shown = json_string_value(json_object_getn(r->words, first.s, first.n));
-	return shown && slice_is(first, shown) &&
-		(!joint || joins_words(r, (struct slice){ joint + 1, name.n - first.n - 1 }));
+	const char *joint = memrchr(name.s, '_', name.n);
+	const char *shown = json_string_value(json_object_getn(r->words, name.s, name.n));
+	if (shown || !joint)
+		return shown && slice_is(name, shown);
+	size_t n = (size_t)(joint - name.s);
+	return name.n <= NAME_BYTES_MAX && joins_words(r, (struct slice){ name.s, n }) &&
+		joins_words(r, (struct slice){ joint + 1, name.n - n - 1 });
 }
 
 /* Borrowed from r->words. The first decision stands, because a client may send a node's own string back to it. */
@@ -72,7 +77,8 @@ static struct slice redact_body(struct redaction *r, const struct event *e, bool
 {
 	struct buf b = BUF_EMPTY;
 	json_t *body = json_read(e->text, &(struct err){ "" });
-	redact_type(r, slice_of(json_text(body, "type"))); /* it is a name, although it is a value here */
+	struct slice type = slice_of(json_text(body, "type"));
+	shown_string(r, type, is_from_client || joins_words(r, type)); /* it is a name, although it is a value here */
 	json_t *shown = body ? redact_json(r, body, is_from_client) : json_object();
 	json_print(&b, shown);
 	struct slice text = arena_copy(a, buf_as_slice(&b));
@@ -98,6 +104,9 @@ void redact_event(struct redaction *r, struct event *e, struct arena *a)
 		break;
 	case EVENT_FAULT:
 		e->text = redact_fault(e);
+		break;
+	case EVENT_SOCK: /* "c1 received 8 bytes", without those */
+		e->text.n = strcspn(arena_copy(a, e->text).s, ":\"");
 		break;
 	case EVENT_RECV: case EVENT_DROP: case EVENT_TIMER: case EVENT_START: case EVENT_READY: case EVENT_EXIT:
 	case EVENT_KILL: case EVENT_PAUSE: case EVENT_RESUME:

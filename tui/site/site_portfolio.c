@@ -250,18 +250,27 @@ static void add_summary(struct buf *b, const struct portfolio *p, const struct l
 	buf_str(b, ".</p>\n");
 }
 
+/* Appends dlab's own lesson, never that of a course. */
+static int read_lesson(const struct portfolio *p, const struct lab *lab, struct buf *text, struct err *e)
+{
+	char *folder = catalogue_folder(p->home, lab->id);
+	int rc = file_read(path_join(&p->site->arena, folder ? folder : "", "guide.md"), TEXT_MAX, text, e);
+	free(folder);
+	return rc;
+}
+
 static int write_lab(struct buf *b, struct portfolio *p, const struct lab_report *r, struct buf *lesson, struct err *e)
 {
 	const struct lab *lab = registry_find(r->lab->id);
-	char key[32], *folder = catalogue_folder(p->home, lab->id);
-	const char *guide = path_join(&p->site->arena, folder ? folder : "", "guide.md"); /* never a course's own lesson */
-	free(folder);
-	if (file_read(guide, TEXT_MAX, lesson, e) != 0 || player_key(key, sizeof key, e) != 0)
+	char key[32];
+	if (read_lesson(p, lab, lesson, e) != 0 || player_key(key, sizeof key, e) != 0)
 		return cmd_world(e);
 	begin_page(b, arena_printf(&p->site->arena, "%s: %s", lab->id, lab->title), key);
 	add_summary(b, p, r);
 	buf_printf(b, "<p class=\"dim\">Tested with %s.</p>\n", p->origin);
 	add_rules(b, r, buf_as_slice(lesson));
+	for (size_t i = 0; roadmap_prerequisite(lab, i); i++) /* their messages may be in the replay */
+		read_lesson(p, roadmap_prerequisite(lab, i), lesson, &(struct err){ "" });
 	if (add_replay(b, p, r, buf_cstr(lesson), key, e) != 0)
 		return cmd_world(e);
 	if (!add_speed(b, lab)) {
