@@ -221,7 +221,7 @@ bool single_faults_inject(struct single_faults *s, struct link *link, int64_t no
 
 static bool is_behind(const struct single_rule *rule, const struct link *link, const struct link_item *item)
 {
-	if (rule->held_n == 0 || !link_rule(link, item->src, item->dst).in_order)
+	if (!link_rule(link, item->src, item->dst).in_order)
 		return false;
 	for (const struct link_item *held = rule->held; held < rule->held + rule->held_n; held++)
 		if (item->src == held->src && item->dst == held->dst)
@@ -229,12 +229,13 @@ static bool is_behind(const struct single_rule *rule, const struct link *link, c
 	return false;
 }
 
+/* Each message meets every rule, and most rules hold nothing. */
 static bool acts_on(const struct single_rule *rule, const struct link *link, const struct link_item *item)
 {
 	switch (rule->fault.kind) {
 	case FAULT_LOSE_EVERY: return matches(&rule->fault, item);
 	case FAULT_HOLD_EVERY: return !item->expedited && (matches(&rule->fault, item) || is_behind(rule, link, item));
-	default: return rule->message.msg == item->msg || is_behind(rule, link, item);
+	default: return rule->message.msg == item->msg || (rule->held_n > 0 && is_behind(rule, link, item));
 	}
 }
 
