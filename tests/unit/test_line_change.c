@@ -54,14 +54,14 @@ static const struct { const char *path, *text, *changes; } samples[] = {
 		"    \"\"\"if x: return\n"
 		"self.save()\"\"\"\n"
 		"    if m.term < self.term or \\\n"
-		"            m.text == 'a or b':  # if not\n"
+		"            m.text == 'a or b':  # if (not\n"
 		"        return\n"
 		"    local = f(1,\n"
 		"              g(2))\n"
 		"    self.log('voted')\n"
 		"    self.save()\n"
 		"    return m.index >= self.index\n",
-		"1:4 if False or \\\n1:5 False:  # if not\n1:10 pass\n1:11 return True\n" },
+		"1:4 if False or \\\n1:5 False:  # if (not\n1:10 pass\n1:11 return True\n" },
 	{ "raft/a.c",
 		"#define X if (a) \\\n\tsave();\n"
 		"static void f(struct n *n)\n{\n"
