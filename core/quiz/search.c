@@ -6,7 +6,7 @@
 #include "course_view.h"
 #include "shrink.h"
 
-enum { STORM_SEEDS = 8, TURN_COST = 2000, HANG_COST = 10000, OTHER_FAILURES_MAX = 2 };
+enum { STORM_SEEDS = 8, TURN_COST = 2000, HANG_COST = 10000, OTHER_FAILURES_MAX = 2, SPARE_EVENTS = 10000 };
 /* A change needs RANK_MIN to be tried at all, and loses its turns when it has sunk to RANK_LAST. */
 enum { RANK_MIN = 35, RANK_LAST = 15, RANK_ONLY_AFTER_FAULTS = 45, RANK_PER_TURN = 25, RANK_PER_NEIGHBOUR = 6 };
 
@@ -23,6 +23,7 @@ struct baseline {
 	const struct test *test;
 	uint64_t seed;
 	int64_t cost;
+	uint64_t events_limit; /* ends a flood of messages; 0 until the run is known */
 	size_t number;
 	bool has_fault, has_restart;
 	uint8_t *effect; /* enum effect, by change */
@@ -141,6 +142,7 @@ static enum verdict run(struct observation *o, struct node_copy *copy, const str
 	o->job.spec.lab = course_whole_lab(o->finder->s->request->lab);
 	o->job.spec.test = b->test;
 	o->job.spec.seed = b->seed;
+	o->job.spec.events_limit = b->events_limit;
 	o->job.keep = observe;
 	o->job.keep_ctx = o;
 	return search_run(o->finder->s, copy, &o->job) ? o->job.result.verdict : VERDICT_WORLD;
@@ -170,6 +172,7 @@ static void add_baseline(struct finder *f, const struct test *test, uint64_t see
 	if (!f->has_probes)
 		memset(b.effect, EFFECT_BEFORE_FAULTS, f->all.n);
 	b.cost += s->spent;
+	b.events_limit = 3 * o.job.result.events_n + SPARE_EVENTS;
 	result_done(&o.job.result);
 	if (verdict == VERDICT_FAIL && !s->request->skips_failed_tests)
 		s->quiz->failed_test = test->id;

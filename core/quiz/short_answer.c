@@ -10,7 +10,7 @@
 #include "search.h"
 #include "text.h"
 
-enum { STEPS_MAX = 10, WINDOW_MAX = 108, ANSWER_COST = 6000, PAUSE_MS = 1000, COMMAND_MAX = 200 };
+enum { STEPS_MAX = 10, WINDOW_MAX = 108, ANSWER_COST = 6000, PAUSE_MS = 1000, COMMAND_MAX = 200, EVENTS_MAX = 50000 };
 
 /* --- the commands of a run --- */
 
@@ -107,7 +107,8 @@ static bool breaks(struct question_search *s, const char *setup, const char *com
 	char *text = xasprintf("%s\ncaption: The answer\n%sgo %d\n", setup, commands, PAUSE_MS);
 	struct scenario *scenario = scenario_parse("answer.scenario", slice_of(text), &ignored);
 	struct job j = { .spec = { .lab = scenario ? scenario_test_make(scenario, &test, &ignored) : NULL, .test = &test,
-		.seed = 1, .store_failed_only = true }, .store_path = q ? xstrdup(q->run_file) : NULL };
+		.seed = 1, .events_limit = EVENTS_MAX, .store_failed_only = true },
+		.store_path = q ? xstrdup(q->run_file) : NULL };
 	bool is_broken = j.spec.lab && search_run(s, &s->changed, &j) && j.result.verdict == VERDICT_FAIL &&
 		j.result.kind == FINDING_SAFETY;
 	if (is_broken && q)

@@ -868,6 +868,8 @@ static void look_at_limits(struct play *p)
 	check_real_time_limit(p, limit_ms);
 	bool is_late = p->phase == PLAY_PLAYING && play_now(p) - p->t0_ns > limit_ms * NS_PER_MS;
 	check_size_chosen_by_user(p, is_late);
+	if (p->spec->events_limit && trace_count(p->trace) > p->spec->events_limit)
+		play_unknown(p, "the run has more events than the search allows");
 	if (is_late)
 		FAIL(p, .rule = "the test ends in time", .kind = FINDING_OTHER,
 			.expected = play_text(p, "the test finishes within %.1f s", (double)limit_ms / 1000),

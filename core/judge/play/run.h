@@ -55,6 +55,7 @@ struct run_spec {
 	const char *schedule;   /* borrowed; the workload and faults of `dlab explore` (fault_schedule.h); or NULL */
 	bool lists_faults;      /* with a schedule: the result lists the faults that can follow its last one */
 	int64_t real_limit_ns;  /* 0: 120 s, or the limit of a longer test in real time */
+	uint64_t events_limit;  /* of a search: a run with more events has no verdict; 0: none */
 	bool settle;            /* at the end of the play, give a thread of a node the real time to show itself */
 	/* Called once the nodes have ended. True: the verdict does not count, and the run is repeated. It must be set if
 	 * there is a launcher, whose run it ends (reruns.h). */
