@@ -390,14 +390,19 @@ static int other(struct play *p, int node, int i)
 	return (node + 1 + (i + (int)(play_seed(p) % 2)) % 2) % 3;
 }
 
+void poll_from(struct play *p, int node, const struct op *acknowledged)
+{
+	play_wait(p, play_send_body(p, -1, node, slice_of(play_text(p, "{\"type\":\"poll\",\"offsets\":{\"%lld\":%lld}}",
+		(long long)acknowledged->key, (long long)json_get_int(play_answer(p, acknowledged), "offset", 0))), 100));
+}
+
 /* Sends a message that cannot be committed now, and polls for it. */
 static void probe(struct play *p, int node, const struct op *acknowledged)
 {
 	struct op message = new_message(p);
 	message.key = acknowledged->key;
 	send_as(p, node, message, 100);
-	play_wait(p, play_send_body(p, -1, node, slice_of(play_text(p, "{\"type\":\"poll\",\"offsets\":{\"%lld\":%lld}}",
-		(long long)message.key, (long long)json_get_int(play_answer(p, acknowledged), "offset", 0))), 100));
+	poll_from(p, node, acknowledged);
 }
 
 static bool has_sent_cas(struct play *p, void *node)
@@ -460,11 +465,13 @@ static void probe_until_release(struct play *p, const struct op *acknowledged, s
 	need_isr_rules(p);
 }
 
+enum { LEADER_RESTARTS = 1, LEADER_RESTARTS_UNINFORMED };
+
 /* A broker that backs off gets as long again as the hold lasted. */
 static void recover_from_hold(struct play *p)
 {
 	play_calm(p);
-	play_for(p, LATE_REQUEST_MS);
+	play_for(p, play_phase_number(p) == LEADER_RESTARTS_UNINFORMED ? 2 * LATE_REQUEST_MS : LATE_REQUEST_MS);
 	need_recovery(p);
 	judge(p);
 }
@@ -479,7 +486,19 @@ static void delay_removal(struct play *p)
 	recover_from_hold(p);
 }
 
-enum { LEADER_RESTARTS = 1 };
+/* The leader's first reads of the metadata time out, and its successor is down meanwhile. */
+static void restart_uninformed(struct play *p, int leader, int successor)
+{
+	struct fault cut = { .kind = FAULT_CUT, .from = lane_bit(lane_find(play_lanes(p), SLICE("lin-kv"))),
+		.to = lane_bit(leader) };
+	play_kill(p, successor);
+	play_fault(p, cut);
+	scene_restart(p, lane_bit(leader));
+	play_for(p, LATE_REQUEST_MS);
+	cut.kind = FAULT_UNCUT;
+	play_fault(p, cut);
+	play_start(p, successor);
+}
 
 /* A follower stalls again as soon as the leader has proposed to add it. If the leader stops waiting for it, the late
  * cas puts a broker into the ISR that lacks committed messages. */
@@ -494,9 +513,18 @@ static void delay_join(struct play *p)
 		play_pause(p, follower);
 		if (play_phase_number(p) == LEADER_RESTARTS)
 			scene_restart(p, lane_bit(leader));
+		if (play_phase_number(p) == LEADER_RESTARTS_UNINFORMED)
+			restart_uninformed(p, leader, other(p, leader, 1));
 		probe_until_release(p, last, held);
 	}
 	recover_from_hold(p);
+}
+
+/* A broker that mistakes a timeout for missing metadata claims the first epoch again, so this must come first. */
+static void delay_first_join(struct play *p)
+{
+	begin(p);
+	delay_join(p);
 }
 
 /* Both followers return together, so one cas may add both. The leader must wait for whichever stalls again. */
@@ -799,7 +827,7 @@ static void tempt_unclean_election(struct play *p)
 	finish(p);
 }
 
-static bool is_in_isr(struct play *p, int node)
+bool is_in_isr(struct play *p, int node)
 {
 	return (isr_metadata_at(p, UINT64_MAX).isr & lane_bit(node)) != 0;
 }
@@ -929,6 +957,22 @@ static void truncate_twice(struct play *p)
 	need_safety(p);
 }
 
+enum { OLD_REPLIES, OLD_FETCHES, TURNS = 4 };
+
+/* A storm with three brokers has at most one of the phases that call this. */
+static bool has_turn(struct play *p)
+{
+	return play_nodes(p) == 3 && (int64_t)(play_seed(p) % TURNS) == play_phase_number(p) &&
+		swarm_option(p, "late messages") && !play_is_partial(p);
+}
+
+static void replay_old_traffic(struct play *p)
+{
+	(play_phase_number(p) == OLD_REPLIES ? repeat_old_replies : repeat_old_fetches)(p);
+	need_safety(p);
+	kafka_judge(p);
+}
+
 static void play_groups(struct play *p)
 {
 	play_phases(p, NULL);
@@ -1024,6 +1068,8 @@ static const struct test tests[] = {
 				.play = rejoin_with_waiting_clients }) },
 	{ .id = "epoch-unclean", .title = "only a stale broker is up", .points = 8, IN(epoch),
 		.phases = PHASES(
+			{ "no-metadata", "a restarted leader cannot read lin-kv, and a cas is late", .play = delay_first_join,
+				.n = LEADER_RESTARTS_UNINFORMED, .needs = EXACT_TIME },
 			{ "alone", "a stale broker runs while the whole ISR is down", .play = tempt_unclean_election },
 			{ "rejoin", "a stale broker catches up with a restarted leader", .play = join_restarted_leader }) },
 	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, IN(producer),
@@ -1058,7 +1104,11 @@ static const struct test tests[] = {
 			{ "delayed-copy", "a producer's previous message arrives again",
 				.play = send_delayed_copy, .slot = BEFORE_JUDGE },
 			{ "two-truncations", "the sides of a partition lead in turn, and then meet", .play = truncate_twice,
-				.slot = AFTER_JUDGE, .when = has_alternating_leaders, .needs = EXACT_TIME }) },
+				.slot = AFTER_JUDGE, .when = has_alternating_leaders, .needs = EXACT_TIME },
+			{ "old-replies", "a follower hears again that it must truncate", .play = replay_old_traffic,
+				.n = OLD_REPLIES, .slot = AFTER_JUDGE, .when = has_turn, .needs = EXACT_TIME },
+			{ "old-fetches", "a leader gets the fetches of its earlier epoch", .play = replay_old_traffic,
+				.n = OLD_FETCHES, .slot = AFTER_JUDGE, .when = has_turn, .needs = EXACT_TIME }) },
 	{ 0 },
 };
 

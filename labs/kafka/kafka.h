@@ -28,6 +28,9 @@ enum {
 struct op new_message(struct play *);
 /* Sends the message's key, value and seq, and waits. A reply must have its fields. */
 const struct op *send_as(struct play *, int node, struct op message, int64_t timeout_ms);
+/* Polls from the offset of an acknowledged send, and demands no reply. */
+void poll_from(struct play *, int node, const struct op *acknowledged);
+bool is_in_isr(struct play *, int node);
 /* Every broker is back in the ISR, and acknowledges a send. */
 void need_recovery(struct play *);
 
@@ -65,6 +68,17 @@ void need_unique_metadata(struct play *);
 
 bool has_alternating_leaders(struct play *);
 void alternate_leaders(struct play *);
+/* Sends a message, and demands nothing. All have one key, so that a wrong entry takes the offset of a right one. */
+const struct op *offer_message(struct play *, int broker, int64_t timeout_ms);
+/* False if the broker is not the leader within 5 s. */
+bool await_takeover(struct play *, int broker);
+/* Ends the faults, and waits for as long as they lasted, because brokers may have backed off. */
+void calm_after(struct play *, int64_t began_ms);
+
+/* --- messages that arrive again after a truncation (kafka_old_messages.c) --- */
+
+void repeat_old_replies(struct play *);
+void repeat_old_fetches(struct play *);
 
 /* --- hints that follow one message (kafka_diagnosis.c) --- */
 

@@ -23,15 +23,14 @@ bool has_alternating_leaders(struct play *p)
 		!play_is_partial(p);
 }
 
-/* All messages have one key, so that a wrong entry takes the offset of a right one. */
-static bool offer_message(struct play *p, int broker, int64_t timeout_ms)
+const struct op *offer_message(struct play *p, int broker, int64_t timeout_ms)
 {
 	struct op message = new_message(p);
 	message.key = 0;
-	return send_as(p, broker, message, timeout_ms)->status == OP_OK;
+	return send_as(p, broker, message, timeout_ms);
 }
 
-static bool await_takeover(struct play *p, int broker)
+bool await_takeover(struct play *p, int broker)
 {
 	for (int waited_ms = 0; waited_ms < KAFKA_RECOVERY_MS; waited_ms += LOOK_MS) {
 		if (isr_metadata_at(p, UINT64_MAX).leader == broker)
@@ -39,6 +38,12 @@ static bool await_takeover(struct play *p, int broker)
 		play_for(p, LOOK_MS);
 	}
 	return false;
+}
+
+void calm_after(struct play *p, int64_t began_ms)
+{
+	play_calm(p);
+	play_for(p, play_elapsed_ms(p) - began_ms);
 }
 
 void alternate_leaders(struct play *p)
@@ -61,7 +66,6 @@ void alternate_leaders(struct play *p)
 			late_requests_hold(p, leader, "lin-kv", "cas");
 	}
 	offer_message(p, leader, KAFKA_RECOVERY_MS);
-	play_calm(p);
-	play_for(p, play_elapsed_ms(p) - began_ms); /* brokers may have backed off */
+	calm_after(p, began_ms);
 	need_recovery(p);
 }
