@@ -4,9 +4,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "canon.h"
+#include "compare.h"
+#include "json.h"
 #include "store_meta.h"
 
-enum { SHOWN = 300 };
+enum { CONTEXT = 10, WORD_MOST = 20, HEAD_MOST = 24 }; /* bytes; two excerpts fit a verdict of 80 columns */
 
 void trace_lines(struct buf *b, const struct trace *t)
 {
@@ -55,20 +58,51 @@ static struct slice line_at(const struct buf *b, size_t at)
 	return (struct slice){ at < b->n ? b->s + at : "", end ? (size_t)(end - b->s) - at : b->n - (at < b->n ? at : b->n) };
 }
 
-/* "1043 2.003 send n2 > n1 ...": the words after the number and the time. */
-static struct slice node_of(struct slice line)
+/* A line is "1043 2.003 send n2 > n1 #7 {...". */
+static struct slice skip_words(struct slice line, int words)
 {
-	size_t i = 0;
-	for (int words = 0; words < 3; words++) {
-		while (i < line.n && line.s[i] != ' ')
-			i++;
-		while (i < line.n && line.s[i] == ' ')
-			i++;
+	for (; line.n && words; line.s++, line.n--)
+		words -= *line.s == ' ';
+	return line;
+}
+
+static struct slice first_word(struct slice line)
+{
+	const char *space = memchr(line.s, ' ', line.n);
+	return (struct slice){ line.s, space ? (size_t)(space - line.s) : line.n };
+}
+
+/* Moves an offset out of the word or character that it is in. */
+static size_t word_edge(struct slice s, size_t at, int step)
+{
+	for (int moved = 0; at > 0 && at < s.n && moved < 2 * WORD_MOST; moved++, at += (size_t)step) {
+		bool in_word = moved < WORD_MOST && is_word_char(s.s[at - 1]) && is_word_char(s.s[at]);
+		if (!in_word && ((unsigned char)s.s[at] & 0xc0) != 0x80)
+			break;
 	}
-	size_t from = i;
-	while (i < line.n && line.s[i] != ' ')
-		i++;
-	return (struct slice){ line.s + from, i - from };
+	return at < s.n ? at : s.n;
+}
+
+/* 'send n2 > n1 vote ..."term":3,"log"...': the event, and the text around offset `at`. */
+static void excerpt(char *out, size_t cap, struct slice line, size_t at)
+{
+	size_t head = 0, from = 0, to = word_edge(line, 2 * HEAD_MOST, -1);
+	const char *brace = memchr(line.s, '{', line.n);
+	struct slice body = { brace, brace ? (size_t)(line.s + line.n - brace) : 0 };
+	struct slice type = brace && json_valid(body, NULL) ? json_member(body, "type") : SLICE_NONE;
+	struct buf b = BUF_EMPTY;
+	if (to < line.n && at + CONTEXT > to) {
+		while (head < HEAD_MOST && !strchr("#{", line.s[head]))
+			head++;
+		buf_add(&b, line.s, word_edge(line, head, -1));
+		if (type.n > 2 && type.n < WORD_MOST)
+			buf_printf(&b, "%.*s ", (int)type.n - 2, type.s + 1);
+		buf_str(&b, "...");
+		from = word_edge(line, at > CONTEXT ? at - CONTEXT : 0, -1);
+		to = word_edge(line, at + CONTEXT, 1);
+	}
+	snprintf(out, cap, "%s%.*s%s", buf_cstr(&b), (int)(to - from), line.s + from, to < line.n ? "..." : "");
+	buf_done(&b);
 }
 
 bool trace_lines_differ(const struct buf *a, const struct buf *b, struct difference *d)
@@ -82,11 +116,15 @@ bool trace_lines_differ(const struct buf *a, const struct buf *b, struct differe
 		}
 	if (at == a->n && at == b->n)
 		return false;
-	d->one = line_at(a, start);
-	d->two = line_at(b, start);
-	d->node = node_of(d->one.n ? d->one : d->two);
-	d->one.n = d->one.n > SHOWN ? SHOWN : d->one.n;
-	d->two.n = d->two.n > SHOWN ? SHOWN : d->two.n;
+	struct slice one = skip_words(line_at(a, start), 1), two = skip_words(line_at(b, start), 1);
+	d->node = first_word(skip_words(one.n ? one : two, 2));
+	int same_time = slice_eq(first_word(one), first_word(two));
+	one = skip_words(one, same_time);
+	two = skip_words(two, same_time);
+	for (at = 0; at < one.n && at < two.n && one.s[at] == two.s[at];)
+		at++;
+	excerpt(d->one, sizeof d->one, one, at);
+	excerpt(d->two, sizeof d->two, two, at);
 	return true;
 }
 
@@ -113,9 +151,9 @@ char *difference_from_file(const char *path, const struct trace *rerun)
 		lines_without_logs(&now, rerun);
 		if (trace_lines_differ(&then, &now, &d))
 			text = xasprintf("this run does not repeat: a rerun with the same seed first differs at event %llu\n"
-				"this run:  %.*s\nthe rerun: %.*s\nCommon causes: iterating over a hash table (sort its keys first), "
+				"this run:  %s\nthe rerun: %s\nCommon causes: iterating over a hash table (sort its keys first), "
 				"the system clock, or a random generator that DLAB_SEED does not seed", (unsigned long long)d.seq,
-				SLICE_ARG(d.one), SLICE_ARG(d.two));
+				d.one, d.two);
 		buf_done(&then);
 		buf_done(&now);
 		store_loaded_done(&stored);
@@ -133,8 +171,8 @@ static void say_difference(struct result *r, const struct difference *d)
 	snprintf(r->rule, sizeof r->rule, "same seed, same run");
 	snprintf(r->nodes, sizeof r->nodes, "%.*s", SLICE_ARG(d->node));
 	r->expected = xasprintf("two runs with the same seed produce identical events");
-	r->seen = xasprintf("they first differ at event %llu, on %.*s\n  first run:  %.*s\n  second run: %.*s",
-		(unsigned long long)d->seq, SLICE_ARG(d->node), SLICE_ARG(d->one), SLICE_ARG(d->two));
+	r->seen = xasprintf("they first differ at event %llu, on %.*s\n  first run:  %s\n  second run: %s",
+		(unsigned long long)d->seq, SLICE_ARG(d->node), d->one, d->two);
 	r->hint = xstrdup("on sim, a node must take time from at_ms and timers, and randomness from DLAB_SEED. Look for "
 		"use of the system clock, an unseeded random generator, a thread, or hash table iteration order");
 	r->evidence[0] = d->seq;

@@ -7,8 +7,8 @@
 /* Where two runs, as lines, differ first. */
 struct difference {
 	uint64_t seq;          /* of the first event that differs */
-	struct slice node;     /* whose it is; borrowed from the lines, as all here */
-	struct slice one, two; /* the event in each; empty where a run has ended; at most 300 bytes */
+	struct slice node;     /* whose it is; borrowed from the lines */
+	char one[200], two[200]; /* the event in each, around the place where they differ; "" where a run has ended */
 };
 
 /* The lines of a run (trace_print_event), one after another, each ended by a newline. */

@@ -88,7 +88,6 @@ int named_partition_cuts(const struct lanes *l, struct slice name, struct slice 
 	if (shape->argument == REQUIRED_NODE && !node.n)
 		return err_set(e, "%s needs a node, as in `%s %s`", shape->name, shape->name, lane_name(l, 0));
 	if (!lane_is_node(l, lane))
-		return err_set(e, "%s takes one node (%s to %s), not \"%.*s\"", shape->name, lane_name(l, 0),
-			lane_name(l, l->nodes - 1), QUOTED(node));
+		return err_set(e, "%s takes one node (%s), not \"%.*s\"", shape->name, lanes_node_list(l).s, QUOTED(node));
 	return shape->cuts(l, lane, out);
 }

@@ -124,8 +124,7 @@ int run_lie_parse(const struct lanes *l, struct slice rest, lane_set *who, struc
 	if (fault_parse(l, slice_of(as_fault), f, e) == 1 && !rest.n)
 		*who = f->from & lanes_all_nodes(l);
 	free(as_fault);
-	return *who ? 0 : err_set(e, "lie takes nodes from %s to %s, and optionally a test; or \"off\"", lane_name(l, 0),
-		lane_name(l, l->nodes - 1));
+	return *who ? 0 : err_set(e, "lie takes nodes from %s, and optionally a test; or \"off\"", lanes_node_list(l).s);
 }
 
 bool run_percent_parse(struct slice word, int *percent)
@@ -229,8 +228,8 @@ int run_command_check(const struct lanes *l, struct slice line, bool sockets, st
 	if (sockets && slice_is(word, "all"))
 		return err_set(e, "with sockets, send to one node at a time");
 	if (!slice_is(word, "all") && !lane_is_node(l, lane_find(l, word)))
-		return err_set(e, "\"%.*s\" is neither a node (%s to %s) nor a command", word.n > 40 ? 40 : (int)word.n, word.s,
-			lane_name(l, 0), lane_name(l, l->nodes - 1));
+		return err_set(e, "\"%.*s\" is neither a node (%s) nor a command", word.n > 40 ? 40 : (int)word.n, word.s,
+			lanes_node_list(l).s);
 	if (sockets)
 		return 0;
 	json_t *body = run_request_parse(rest, lane_name(l, 0), e);

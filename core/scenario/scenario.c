@@ -225,8 +225,7 @@ static int parse_condition(struct parser *p, struct slice text, struct condition
 	if (syntax_condition(&p->s->arena, text, c, e) != 0)
 		return -1;
 	if (c->nodes && !variables_nodes(&p->bound, l, c->nodes))
-		return err_set(e, "expected \"all\" or nodes (%s to %s), but found \"%.40s\"", lane_name(l, 0),
-			lane_name(l, l->nodes - 1), c->nodes);
+		return err_set(e, "expected \"all\" or nodes (%s), but found \"%.40s\"", lanes_node_list(l).s, c->nodes);
 	bool second = c->kind == CONDITION_NEW_LEADER || c->kind == CONDITION_TWO_LEADERS;
 	if (second && !variable_get(&p->bound, 'A'))
 		return err_set(e, "this condition needs an earlier `wait leader`");

@@ -131,8 +131,7 @@ static int parse_request_path(struct request_path *out, const struct lanes *lane
 	out->node = slice_is(name, "all") ? ALL_NODES : lane_find(lanes, name);
 	if (slice_is(name, "all") || lane_is_node(lanes, out->node))
 		return 0;
-	return err_set(e, "there is no node %.*s; the nodes are %s to %s", SLICE_ARG(name), lane_name(lanes, 0),
-		lane_name(lanes, lanes->nodes - 1));
+	return err_set(e, "there is no node %.*s; the nodes are %s", SLICE_ARG(name), lanes_node_list(lanes).s);
 }
 
 static bool is_get(const struct http_request *r)

@@ -193,10 +193,7 @@ static int add_target(struct buf *out, const struct run_state *s, struct slice w
 	*node = lane_find(s->lanes, (struct slice){ buf_cstr(out) + start, out->n - start });
 	if (lane_is_node(s->lanes, *node) || slice_is(word, "all"))
 		return 0;
-	struct buf nodes = BUF_EMPTY;
-	lanes_print_nodes(&nodes, s->lanes);
-	unknown_target(buf_cstr(&nodes), word, start == 0 && !run_state_is_role(s, word), e);
-	buf_done(&nodes);
+	unknown_target(lanes_node_list(s->lanes).s, word, start == 0 && !run_state_is_role(s, word), e);
 	return -1;
 }
 

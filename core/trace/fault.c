@@ -379,11 +379,7 @@ static int name_error(struct reader *r)
 	const struct lanes *l = r->lanes;
 	if (lane_is_client(l, lane_find(l, r->word)))
 		return err_set(r->err, "%.*s is a client; faults act on nodes and services only", WORD_ARG(r->word));
-	struct buf nodes = BUF_EMPTY;
-	lanes_print_nodes(&nodes, l);
-	err_set(r->err, "%.*s is not a node of this cluster (%s)", WORD_ARG(r->word), buf_cstr(&nodes));
-	buf_done(&nodes);
-	return -1;
+	return err_set(r->err, "%.*s is not a node of this cluster (%s)", WORD_ARG(r->word), lanes_node_list(l).s);
 }
 
 /* Names with commas between them. */

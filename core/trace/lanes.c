@@ -78,6 +78,16 @@ void lanes_print_nodes(struct buf *b, const struct lanes *l)
 		buf_printf(b, "%s to %s", l->name[0], l->name[l->nodes - 1]);
 }
 
+struct node_list lanes_node_list(const struct lanes *l)
+{
+	struct node_list list;
+	struct buf b = BUF_EMPTY;
+	lanes_print_nodes(&b, l);
+	snprintf(list.s, sizeof list.s, "%s", buf_cstr(&b));
+	buf_done(&b);
+	return list;
+}
+
 lane_set lanes_all_nodes(const struct lanes *l)
 {
 	return lane_bit(l->nodes) - 1;

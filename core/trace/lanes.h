@@ -39,6 +39,10 @@ bool lanes_name_nodes(struct lanes *, struct slice names);
 /* The length of the longest node name. */
 int lanes_name_width(const struct lanes *);
 /* For a message: "n1 to n3", or all names if the nodes have their own. */
+struct node_list {
+	char s[sizeof(struct err)];
+};
+struct node_list lanes_node_list(const struct lanes *);
 void lanes_print_nodes(struct buf *, const struct lanes *);
 static inline int lane_service(const struct lanes *l, int service) { return l->nodes + service; }
 static inline int lane_client(const struct lanes *l, int client) { return l->nodes + SERVICES + client; }
@@ -50,6 +54,11 @@ static inline bool lane_is_service(const struct lanes *l, int lane)
 }
 static inline bool lane_is_client(const struct lanes *l, int lane) { return lane >= l->nodes + SERVICES; }
 static inline lane_set lane_bit(int lane) { return (lane_set)1 << lane; }
+/* Empty for any other lane. */
+static inline lane_set lanes_service_bit(const struct lanes *l, int lane)
+{
+	return lane_is_service(l, lane) ? lane_bit(lane) : 0;
+}
 static inline int lane_set_count(lane_set s) 
 {
 	return __builtin_popcountll((uint64_t)s) + __builtin_popcountll((uint64_t)(s >> 64));

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "byzantine_mark.h"
+#include "compare.h"
 #include "event_types.h"
 #include "field.h"
 #include "json.h"
@@ -12,9 +13,9 @@
 #include "proto.h"
 #include "shorten.h"
 
-enum { CELL_MAX = 9, CELL_MIN = 4, TEXT_MIN = 24, WHO_MIN = 4, WHO_MAX = 12, BODY_MAX = 2000 };
-/* Columns grow for long names, while the text keeps a comfortable width. */
-enum { NAMED_CELL_MAX = 20, TEXT_AMPLE = 44, CELLS_MAX = (ROWS_NODES_MAX + 2) * NAMED_CELL_MAX };
+enum { CELL_MAX = 9, CELL_USUAL = 4, CELL_MIN = 3, CELLS_MAX = (ROWS_NODES_MAX + 2) * CELL_MAX };
+enum { TEXT_MIN = 24, TEXT_USUAL = 44, TEXT_AMPLE = 80, HEAD_LINES_MAX = 3 };
+enum { WHO_MIN = 4, WHO_MAX = 12, BODY_MAX = 2000 };
 
 #define GLYPHS(X) \
 	X(SPACE, " ", " ") X(UP, "\u2502", "|") X(PAUSED, "\u250a", ":") X(DASH, "\u2500", "-") X(LOST, "\u254c", ".") \
@@ -57,30 +58,71 @@ static int gutter(const struct rows *r)
 	return 1 + r->seq_width + 1 + r->time_width + 1;
 }
 
-static int widest_cell(const struct rows *r)
+/* The last column is only its lifeline and a gap. */
+static int columns_width(const struct rows *r)
 {
-	int wanted = lanes_name_width(r->lanes) + 1, spare = (r->width - gutter(r) - 1 - TEXT_AMPLE) / r->n;
-	wanted = wanted < NAMED_CELL_MAX ? wanted : NAMED_CELL_MAX;
-	wanted = wanted < spare ? wanted : spare;
-	return wanted > CELL_MAX ? wanted : CELL_MAX;
+	return (r->n - 1) * r->cell + 2;
+}
+
+static int text_width(const struct rows *r)
+{
+	return r->width - gutter(r) - columns_width(r) - 1;
+}
+
+/* A heading may reach as far as the next one on its line. */
+static const char *heading(const struct rows *r, int column, char room[SHORT_NAME_MAX + 1])
+{
+	int width = column + r->head_lines < r->n ? r->head_lines * r->cell - 1 : text_width(r);
+	if (column == r->client_column)
+		return width < (int)strlen("clients") ? "c" : "clients";
+	if (column != r->service_column)
+		return shorten_name(room, lane_name(r->lanes, column - (r->client_column == 0)), width);
+	for (int lane = r->lanes->nodes; lane_is_service(r->lanes, lane); lane++)
+		if (r->services == lane_bit(lane))
+			return lane_name(r->lanes, lane);
+	return "services";
+}
+
+static bool headings_differ(const struct rows *r)
+{
+	char one[SHORT_NAME_MAX + 1], other[SHORT_NAME_MAX + 1];
+	for (int a = 0; a < r->n; a++)
+		for (int b = 0; b < a; b++)
+			if (strcmp(heading(r, a, one), heading(r, b, other)) == 0)
+				return false;
+	return true;
+}
+
+/* The text needs the room more than the arrows. Long names take more lines, and widen the columns only as far as is
+ * needed to tell them apart. False if the columns do not fit. */
+static bool fit_columns(struct rows *r)
+{
+	r->cell = CELL_MAX;
+	while (r->cell > CELL_MIN && text_width(r) < (r->cell > CELL_USUAL ? TEXT_AMPLE : TEXT_USUAL))
+		r->cell--;
+	for (; r->cell <= CELL_MAX && text_width(r) >= TEXT_MIN; r->cell++) {
+		r->head_lines = int_min(lanes_name_width(r->lanes) / r->cell + 1, int_min(r->n, HEAD_LINES_MAX));
+		if (headings_differ(r))
+			return true;
+	}
+	r->head_lines = 1;
+	return false;
 }
 
 void rows_init_with(struct rows *r, const struct lanes *l, const struct style *s, const struct rows_plan *plan,
 	const struct event *(*sent)(void *, const struct event *), void *ctx)
 {
 	*r = (struct rows){ .sent = sent, .sent_ctx = ctx, .lanes = l, .style = s, .width = plan->width, .ascii = rows_ascii(),
-		.client_column = -1, .service_column = -1 };
+		.client_column = -1, .service_column = -1, .head_lines = 1, .services = plan->services };
 	r->seq_width = digits(plan->last_seq) < 4 ? 4 : digits(plan->last_seq);
 	r->time_width = digits((uint64_t)(plan->last_ns / NS_PER_S)) + 4;
 	r->time_width = r->time_width < 6 ? 6 : r->time_width;
 	if (!plan->columns || l->nodes > ROWS_NODES_MAX)
 		return;
-	r->n = l->nodes + plan->clients + plan->services;
+	r->n = l->nodes + plan->clients + (plan->services != 0);
 	r->client_column = plan->clients ? 0 : -1;
 	r->service_column = plan->services ? r->n - 1 : -1;
-	r->cell = (plan->width - gutter(r) - 1 - TEXT_MIN) / r->n;
-	r->cell = r->cell > widest_cell(r) ? widest_cell(r) : r->cell;
-	r->columns = r->cell >= CELL_MIN;
+	r->columns = fit_columns(r);
 }
 
 static const struct event *sent_in_trace(void *ctx, const struct event *e)
@@ -105,17 +147,16 @@ static int column_of(const struct rows *r, int lane)
 
 void rows_head(struct buf *b, const struct rows *r)
 {
-	buf_printf(b, "%s %*s %*s ", r->style->dim, r->seq_width, "seq", r->time_width, "time");
-	for (int c = 0; r->columns && c < r->n; c++) {
-		bool clients = c == r->client_column, services = c == r->service_column;
-		const char *name = clients ? r->cell > 8 ? "clients" : "c" : services ? r->cell > 8 ? "services" : "kv" :
-			lane_name(r->lanes, c - (r->client_column == 0));
+	for (int line = 0; line < r->head_lines; line++) {
+		buf_printf(b, "%s %*s %*s %*s", r->style->dim, r->seq_width, line ? "" : "seq", r->time_width,
+			line ? "" : "time", line * r->cell, "");
 		char room[SHORT_NAME_MAX + 1];
-		buf_printf(b, "%-*s", r->cell, shorten_name(room, name, r->cell - 1));
+		for (int c = line; r->columns && c < r->n; c += r->head_lines)
+			buf_printf(b, "%-*s", r->head_lines * r->cell, heading(r, c, room));
+		while (b->n && b->s[b->n - 1] == ' ')
+			b->n--;
+		buf_printf(b, "%s\n", r->style->off);
 	}
-	while (b->n && b->s[b->n - 1] == ' ')
-		b->n--;
-	buf_printf(b, "%s\n", r->style->off);
 }
 
 /* --- what a row says --- */
@@ -441,7 +482,7 @@ static void add_cells(struct buf *b, const struct rows *r, const struct event *e
 		draw_arrow(r, cells, from, to, e->kind == EVENT_DROP);
 	else if (from >= 0)
 		cells[from * r->cell] = GLYPH_DOT;
-	for (int i = 0; i < r->n * r->cell; i++)
+	for (int i = 0; i < columns_width(r); i++)
 		buf_str(b, glyph(r, cells[i]));
 	buf_char(b, ' ');
 }
@@ -461,39 +502,29 @@ static void add_who(struct buf *b, const struct rows *r, const struct event *e)
 			buf_printf(b, "%-*s ", who_width(r), lane_name(r->lanes, e->src));
 		return;
 	}
-	bool client = e->src >= 0 && e->dst >= 0 && (!lane_is_node(r->lanes, e->src) || !lane_is_node(r->lanes, e->dst));
+	int other = lane_is_node(r->lanes, e->src) ? e->dst : e->src;
+	bool shares_column = lane_is_service(r->lanes, other) ? lane_set_count(r->services) > 1 :
+		e->dst >= 0 && lane_is_client(r->lanes, other);
 	if (!r->columns)
 		buf_printf(b, "%-*s > %-*s ", who_width(r), lane_name(r->lanes, e->src), who_width(r),
 			lane_name(r->lanes, e->dst));
-	else if (client) /* several share the column */
-		buf_printf(b, "%s: ", lane_name(r->lanes, lane_is_node(r->lanes, e->src) ? e->dst : e->src));
-}
-
-/* The columns that a row needs to show a message's type and first field, followed by " ..." if there is more. The type
- * begins at offset `type` of the text. */
-static int first_field_width(struct buf *text, size_t type)
-{
-	const char *all = buf_cstr(text), *field = strchr(all + type, ' '), *rest = field ? strchr(field + 1, ' ') : NULL;
-	return (int)(rest ? (size_t)(rest - all) + strlen(" ...") : text->n);
+	else if (shares_column)
+		buf_printf(b, "%s: ", lane_name(r->lanes, other));
 }
 
 static void add_text_row(struct buf *b, const struct rows *r, const struct event *e)
 {
 	struct buf text = BUF_EMPTY, fate = BUF_EMPTY;
-	int used = gutter(r);
-	if (r->columns) {
+	if (r->columns)
 		add_cells(b, r, e);
-		used += r->n * r->cell + 1;
-	}
 	add_who(&text, r, e);
-	size_t who = text.n;
 	if (form_of(e) == ROW_MESSAGE)
 		add_message(&text, r, e);
 	else
 		add_local(&text, r, e);
 	size_t latency = add_fate(&fate, r, e);
-	int room = r->width - used - (int)fate.n, needed = first_field_width(&text, who);
-	if (needed > room && needed <= room + (int)latency) { /* the first field, such as a view, says more */
+	int room = (r->columns ? text_width(r) : r->width - gutter(r)) - (int)fate.n;
+	if ((int)text.n > room) { /* the text says more than the latency */
 		fate.n -= latency;
 		room += (int)latency;
 	}

@@ -31,6 +31,8 @@ struct rows {
 	uint32_t repeats;          /* the next row stands for this many equal events; shown if more than 1 */
 	bool columns;
 	int width, cell;           /* characters: of a row, of a column */
+	int head_lines;            /* neighbours' names take turns on these, if they are wider than a column */
+	lane_set services;         /* as in the plan */
 	int seq_width, time_width;
 	int client_column, service_column; /* -1: none */
 	int n;                     /* columns */
@@ -42,7 +44,8 @@ struct rows {
 struct rows_plan {
 	int width;
 	bool columns;              /* wanted; they come when they fit */
-	bool clients, services;    /* who acts beside the nodes */
+	bool clients;              /* act beside the nodes */
+	lane_set services;         /* those that do */
 	uint64_t last_seq;         /* for the widths of the numbers */
 	int64_t last_ns;
 };
@@ -52,7 +55,7 @@ void rows_init(struct rows *, const struct trace *, const struct style *, const 
 /* Of events from elsewhere: `sent` finds where a message began. */
 void rows_init_with(struct rows *, const struct lanes *, const struct style *, const struct rows_plan *,
 	const struct event *(*sent)(void *, const struct event *), void *ctx);
-/* The line with the names. */
+/* The `head_lines` lines with the names. No two columns have the same heading. */
 void rows_head(struct buf *, const struct rows *);
 /* True for an event that has no row of its own unless `all` is set. */
 bool rows_hides(const struct rows *, const struct event *);

@@ -20,7 +20,7 @@ golden() { # NAME: `out` without what differs from machine to machine
 d 0 test tally -t cut --seed 3 -- "$python" "$node" retry
 d 0 replay tally/cut
 golden replay-cut.txt
-ok "a delivered message" has '├────────┼───────▶│'
+ok "a delivered message" has '├───┼──▶│'
 ok "no line is wider than 80" python3 -c 'import sys; sys.exit(any(len(l) > 80 for l in open("replay-cut.txt", encoding="utf-8").read().split("\n")))'
 ok "the repeat command" has "repeat    dlab test tally -t cut --fabric sim --seed 3 -- $python"
 ./dlab replay > newest; ok "no RUN is the newest" cmp -s newest out
@@ -35,7 +35,7 @@ rm tally
 LC_ALL=C ./dlab replay tally/cut > out
 golden replay-cut-ascii.txt
 ok "ASCII alone" bash -c '! LC_ALL=C grep -qP "[^\x00-\x7f]" replay-cut-ascii.txt'
-d 0 replay tally/cut --width 50
+d 0 replay tally/cut --width 44
 ok "a narrow terminal" has 'n1   > n2   tell'
 d 0 replay tally/cut --width 200
 ok "a wide terminal shows whole bodies" has 'node_ids=["n1","n2","n3"]'

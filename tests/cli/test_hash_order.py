@@ -59,7 +59,10 @@ class HashOrder(LearnerTest):
 
     def test_go(self):
         self.write_node("go")
-        self.assertRegex(self.fail_echo()[0], r"does not repeat: .* at event \d+ this run: .*echo_ok.* a hash table")
+        said = self.fail_echo()[0]
+        events = re.search(r"does not repeat: .* event \d+ this run: (reply .*) the rerun: (.*) Common causes", said)
+        self.assertNotEqual(*events.groups())
+        self.assertLess(len(events[1]), 80)
         self.assertIn("warning the node is not deterministic", self.says("test echo -t one --brief", 1))
 
     def test_c(self):

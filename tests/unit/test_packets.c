@@ -11,6 +11,7 @@
 #include "packet_capture.h"
 #include "packet_message.h"
 #include "packet_record.h"
+#include "rows.h"
 
 enum { CLIENT_PORT = 40000, SERVER_PORT = 8000, SYN = 2, PSH_ACK = 0x18, ACK = 0x10 };
 
@@ -152,6 +153,49 @@ static void test_records_of_old_runs(void **state)
 		assert_string_equal(m.label, cases[i][1]);
 		free(body);
 	}
+}
+
+/* The heading of rows for nodes with these names, and etcd. The caller frees it. */
+static char *heading_of(const char *names, int nodes, int width)
+{
+	static const struct style plain = { .dim = "", .off = "" };
+	static struct lanes lanes;
+	struct rows rows;
+	struct buf b = BUF_EMPTY;
+	lanes_init(&lanes, nodes, 1);
+	lanes_use_etcd(&lanes);
+	assert_true(lanes_name_nodes(&lanes, slice_of(names)));
+	assert_null(strstr(lanes_node_list(&lanes).s, " to "));
+	struct rows_plan plan = { .width = width, .columns = true,
+		.services = lane_bit(lane_service(&lanes, SERVICE_ETCD)) };
+	rows_init_with(&rows, &lanes, &plain, &plan, NULL, NULL);
+	assert_true(rows.columns);
+	rows_head(&b, &rows);
+	buf_cstr(&b);
+	return b.s;
+}
+
+static void test_no_two_columns_have_the_same_heading(void **state)
+{
+	(void)state;
+	static const char *const names[] = {
+		"inventory_service,inventory-database,order_service,order-database,payment_service,payment-database,rabbitmq",
+		"shop-east-db-1,shop-west-db-1,a,b,c,d,e",
+	};
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		for (int width = 78; width <= 200; width++) {
+			char *heading = heading_of(names[i], 7, width), *word[10];
+			size_t n = 0;
+			assert_non_null(strstr(heading, " etcd"));
+			for (char *w = strtok(heading, " \n"); w; w = strtok(NULL, " \n")) {
+				assert_true(n < ARRAY_LEN(word));
+				for (size_t k = 0; k < n; k++)
+					assert_string_not_equal(word[k], w);
+				word[n++] = w;
+			}
+			assert_int_equal(n, ARRAY_LEN(word)); /* with "seq" and "time" */
+			free(heading);
+		}
 }
 
 static void test_log_rows_lose_only_their_timestamp(void **state)
@@ -353,6 +397,7 @@ int main(void)
 		cmocka_unit_test(test_a_merged_retransmission_keeps_its_message),
 		cmocka_unit_test(test_records_of_old_runs),
 		cmocka_unit_test(test_log_rows_lose_only_their_timestamp),
+		cmocka_unit_test(test_no_two_columns_have_the_same_heading),
 		cmocka_unit_test(test_other_bodies_are_no_packets),
 		CAPTURE_TEST(test_reports_match_in_either_order),
 		CAPTURE_TEST(test_a_response_comes_after_its_request),

@@ -907,7 +907,7 @@ static int find_node(struct dash *d, const char *word)
 {
 	struct run_state s = inject_state(d);
 	struct err e;
-	err_set(&e, "expected one node (%s to %s), not \"%.40s\"", name_of(d, 0), name_of(d, s.lanes->nodes - 1), word);
+	err_set(&e, "expected one node (%s), not \"%.40s\"", lanes_node_list(s.lanes).s, word);
 	struct roles roles = run_state_roles(&s);
 	lane_set in_role = role_exists(&roles, slice_of(word)) ? role_find(&roles, slice_of(word), &e) : 0;
 	for (int node = 0; node < s.lanes->nodes; node++)

@@ -247,7 +247,8 @@ static void note(struct survey *s, struct source *source, const struct event *e)
 		folds_add(s->folds, e, source_body(source, e));
 	periods_see(&s->periods, &(struct period_inputs){ &s->now, &s->boards.end, &s->traffic.end.pbft }, e);
 	s->clients |= e->kind == EVENT_CALL || e->kind == EVENT_REPLY;
-	s->services |= e->kind == EVENT_SEND && (lane_is_service(lanes, e->src) || lane_is_service(lanes, e->dst));
+	if (e->kind == EVENT_SEND)
+		s->services |= lanes_service_bit(lanes, e->src) | lanes_service_bit(lanes, e->dst);
 	s->seen = e->seq;
 }
 

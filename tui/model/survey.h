@@ -119,7 +119,8 @@ struct survey {
 	size_t ops_n, ops_cap;
 	uint32_t pending[CLIENTS_MAX]; /* 1 + index in ops of what a client waits for */
 	int nodes;
-	bool clients, services; /* act in it */
+	bool clients;      /* act in it */
+	lane_set services; /* those that do */
 	bool lacks_netem;       /* on docker, dlab's agents delay the messages */
 	struct boards boards;
 	struct chart_index charts;

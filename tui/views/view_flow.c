@@ -1,15 +1,14 @@
 /* view_flow.c - nodes as columns, time downwards, a row per event. */
+#include "compare.h"
 #include "diagram.h"
 #include "list.h"
 #include "network.h"
 #include "overflow.h"
-#include "performance.h"
 #include "rows.h"
 #include "view_controls.h"
 #include "view_list.h"
 
-enum { NARROW_CELL = 4, PANE_TEXT_W = 40 };
-enum { ROOMY_W = 110, ROOMY_TEXT_W = 86, ROOMY_CELL = 3, BODY_LINES = 3 };
+enum { BODY_LINES = 3 };
 
 static void init_rows(struct dash *d, struct rows *rows, const struct style *style, int width)
 {
@@ -62,28 +61,13 @@ static void mark_causes(struct dash *d, struct grid *g, struct rect r, const str
 	}
 }
 
-/* The text needs the room more than the arrows: beside another pane, when it includes times in a queue, and where that
- * shows most bodies whole. */
-static void narrow_columns(struct dash *d, struct rows *rows, const struct grid *g, struct rect r)
-{
-	bool needs_room = r.w < g->w - MIN_W || performance_is_measured(&d->survey, d->source, d->at);
-	int text_w = needs_room ? PANE_TEXT_W : 0;
-	if (r.w >= ROOMY_W)
-		text_w = ROOMY_TEXT_W;
-	int least = r.w >= ROOMY_W ? ROOMY_CELL : NARROW_CELL, named = lanes_name_width(rows->lanes) + 1;
-	while (rows->columns && rows->cell > least && rows->cell > named &&
-	       r.w - rows->seq_width - rows->time_width - rows->n * rows->cell < text_w)
-		rows->cell--;
-}
-
 /* Whether the event's row in this rectangle has less than the whole body. */
-static bool is_shortened(struct dash *d, const struct grid *g, struct rect r, const char *body)
+static bool is_shortened(struct dash *d, struct rect r, const char *body)
 {
 	struct style style = grid_style(r.w - 1, d->ascii);
 	struct rows rows;
 	struct buf row = BUF_EMPTY;
 	init_rows(d, &rows, &style, r.w - 1);
-	narrow_columns(d, &rows, g, r);
 	rows_print(&row, &rows, source_at(d->source, d->at), false);
 	bool shortened = !strstr(buf_cstr(&row), body);
 	buf_done(&row);
@@ -105,7 +89,7 @@ static int draw_whole_body(struct dash *d, struct grid *g, struct rect r)
 		buf_str(&body, packet.label);
 	else if (json.n && json.s[0] == '{')
 		rows_print_body(&body, json);
-	if (body.n && is_shortened(d, g, r, buf_cstr(&body))) {
+	if (body.n && is_shortened(d, r, buf_cstr(&body))) {
 		lines = grid_count_lines(buf_as_slice(&body), r.w - 2);
 		lines = lines < BODY_LINES ? lines : BODY_LINES;
 		grid_put(g, r.x, r.y + r.h - lines, LOOK_BOLD, '=');
@@ -115,17 +99,30 @@ static int draw_whole_body(struct dash *d, struct grid *g, struct rect r)
 	return lines;
 }
 
+/* Returns the number of lines. */
+static int draw_head(struct dash *d, struct grid *g, struct rect r)
+{
+	struct style style = grid_style(r.w - 1, d->ascii);
+	struct rows rows;
+	struct buf text = BUF_EMPTY;
+	init_rows(d, &rows, &style, r.w - 1);
+	rows_head(&text, &rows);
+	buf_cstr(&text);
+	char *rest = text.s;
+	r.h = int_min(r.h, rows.head_lines);
+	for (int i = 0; i < r.h; i++)
+		grid_styled(g, r.x + 1, r.y + i, r.w - 1, LOOK_PLAIN, slice_of(strsep(&rest, "\n")));
+	selection_add_names(d, g, r);
+	buf_done(&text);
+	return r.h;
+}
+
 static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct list_window *w)
 {
 	struct style style = grid_style(r.w - 1, d->ascii);
 	struct rows rows;
 	struct buf text = BUF_EMPTY;
 	start_rows(d, &rows, &style, r.w - 1, w->n ? w->row[0] : 1);
-	narrow_columns(d, &rows, g, r);
-	rows_head(&text, &rows);
-	text.n -= text.n > 0;
-	grid_styled(g, r.x + 1, r.y, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));
-	selection_add_names(d, g, (struct rect){ r.x, r.y, r.w, 1 });
 	uint64_t before = w->n ? w->row[0] : 0;
 	for (int i = 0; i < w->n; i++) {
 		for (uint64_t q = before; q < w->row[i]; q = flow_next_unfolded(d, q, 1)) { /* hidden events count too */
@@ -140,7 +137,7 @@ static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct list
 		rows.repeats = flow_fold_count(d, e->seq);
 		rows_print(&text, &rows, e, source_is_evidence(d->source, e->seq));
 		text.n -= text.n > 0;
-		grid_styled(g, r.x + 1, r.y + 1 + i, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));
+		grid_styled(g, r.x + 1, r.y + i, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));
 		before = w->row[i];
 	}
 	buf_done(&text);
@@ -153,15 +150,15 @@ void view_flow(struct dash *d, struct grid *g, struct rect r)
 	struct list_window w;
 	r.h -= draw_traffic_notice(d, g, r);
 	r.h -= draw_whole_body(d, g, (struct rect){ r.x, r.y, r.w - 1, r.h });
-	list_window(&w, d, VIEW_FLOW, (struct list_room){ .lines = r.h - 1 });
-	overflow_scroll(g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 }, w.above, w.below);
+	rect_take_top(&r, draw_head(d, g, (struct rect){ r.x, r.y, r.w - 1, r.h }));
+	list_window(&w, d, VIEW_FLOW, (struct list_room){ .lines = r.h });
+	overflow_scroll(g, r, w.above, w.below);
 	r.w--;
 	draw_rows(d, g, r, &w);
-	struct rect rows = { r.x, r.y + 1, r.w, r.h - 1 };
 	if (d->causes)
-		mark_causes(d, g, rows, &w);
+		mark_causes(d, g, r, &w);
 	for (int i = 0; i < w.n; i++)
-		view_list_row(d, g, (struct rect){ r.x, rows.y + i, r.w, 1 }, &w, i);
+		view_list_row(d, g, (struct rect){ r.x, r.y + i, r.w, 1 }, &w, i);
 	if (w.n == 0)
-		view_list_empty(d, g, rows, source_count(d->source), "Nothing has happened yet.");
+		view_list_empty(d, g, r, source_count(d->source), "Nothing has happened yet.");
 }

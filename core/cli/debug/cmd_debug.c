@@ -100,8 +100,7 @@ static int choose_step(struct session *s, struct err *e)
 	const char *name = s->options->node;
 	int node = name ? lane_find(lanes, slice_of(name)) : LANE_NONE;
 	if (name && !lane_is_node(lanes, node))
-		return err_set(e, "--node: this run has no node \"%s\"; its nodes are %s to %s", name, lane_name(lanes, 0),
-			lane_name(lanes, lanes->nodes - 1));
+		return err_set(e, "--node: this run has no node \"%s\"; its nodes are %s", name, lanes_node_list(lanes).s);
 	return s->options->at ? choose_event(s, node, e) : choose_verdict(s, node, e);
 }
 

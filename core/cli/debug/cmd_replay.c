@@ -468,7 +468,7 @@ static void look_at_run(struct replay *r, struct rows_plan *plan)
 		for (int side = 0; side < 2; side++) {
 			int lane = side ? e->dst : e->src;
 			plan->clients |= lane >= 0 && lane_is_client(&r->run.lanes, lane);
-			plan->services |= lane >= 0 && lane_is_service(&r->run.lanes, lane);
+			plan->services |= lanes_service_bit(&r->run.lanes, lane);
 		}
 		if ((e->kind == EVENT_RECV || e->kind == EVENT_DROP) && e->msg < r->rows.ended_n)
 			r->ended[e->msg / 64] |= (uint64_t)1 << (e->msg % 64);
@@ -491,8 +491,8 @@ static int find_lanes(struct replay *r)
 	for (int i = 0; i < r->o->nodes.n; i++) {
 		int lane = lane_find(&r->run.lanes, slice_of(r->o->nodes.word[i]));
 		if (lane < 0)
-			return cmd_usage(&cmd_replay, "--node: this run has no node \"%s\"; its nodes are %s to %s",
-				r->o->nodes.word[i], lane_name(&r->run.lanes, 0), lane_name(&r->run.lanes, r->run.lanes.nodes - 1));
+			return cmd_usage(&cmd_replay, "--node: this run has no node \"%s\"; its nodes are %s",
+				r->o->nodes.word[i], lanes_node_list(&r->run.lanes).s);
 		r->lane[lane] = true;
 	}
 	return 0;
@@ -705,10 +705,10 @@ static void explain_difference(struct replay *r)
 	free(origin);
 }
 
-static void print_line(struct replay *r, const char *what, struct slice line)
+static void print_line(struct replay *r, const char *what, const char *line)
 {
 	struct buf b = BUF_EMPTY;
-	text_add(&b, line.n ? line : SLICE("(end of run)"), SIZE_MAX, rows_ascii());
+	text_add(&b, slice_of(*line ? line : "(end of run)"), SIZE_MAX, rows_ascii());
 	report_field(stdout, &r->style, what, buf_cstr(&b));
 	buf_done(&b);
 }
@@ -719,7 +719,7 @@ static int say_whether_same(struct replay *r, const struct buf *before, const st
 	uint64_t count = trace_count(r->run.trace);
 	bool whole = slice_is(store_meta_get(r->file, STORE_STATE), "finished");
 	bool differ = trace_lines_differ(before, now, &d);
-	if (!whole && differ && d.one.n == 0)
+	if (!whole && differ && !*d.one)
 		differ = false;
 	if (!differ && whole && store_is_from_this_build(r->file) && hash != trace_hash(r->run.trace)) {
 		printf("%s the events match but their causes differ: the file was modified\n", r->style.unknown);
