@@ -210,8 +210,8 @@ static int id_width(const struct lab_report *l)
 static void print_title(FILE *f, const struct style *s, const char *title, int used)
 {
 	int room = TITLE_WIDTH;
-	if (s->terminal && s->width - used - TAIL_WIDTH < room)
-		room = s->width - used - TAIL_WIDTH < TITLE_LEAST ? TITLE_LEAST : s->width - used - TAIL_WIDTH;
+	if (s->terminal && s->width - used < room)
+		room = s->width - used < TITLE_LEAST ? TITLE_LEAST : s->width - used;
 	struct buf b = BUF_EMPTY;
 	size_t columns = text_add(&b, slice_of(title), s->terminal ? (size_t)room : SIZE_MAX, false);
 	fprintf(f, "%s%*s ", buf_cstr(&b), columns < (size_t)room ? room - (int)columns : 0, "");
@@ -241,14 +241,16 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	const char *colour, *m = mark(s, t, &colour);
 	report_clear_line(f, s);
 	fprintf(f, "  %s%s%s %-*s  ", colour, m, s->off, id_width(l), t->test->id);
-	print_title(f, s, t->test->title, 7 + id_width(l));
+	bool counts_seeds = t->n - t->further > 1 || t->shortened;
+	int tail = snprintf(NULL, 0, "%zu of %zu seeds  %.2f s", t->passed, t->n, ns_to_seconds(t->real_ns));
+	print_title(f, s, t->test->title, 7 + id_width(l) + (counts_seeds && tail > TAIL_WIDTH ? tail : TAIL_WIDTH));
 	if (t->done == 0)
 		fprintf(f, "%snot run%s", s->dim, s->off);
 	else if (test_report_cannot_run(t))
 		fputs("skipped", f);
 	else if (gave_up(t->worst))
 		fputs("no verdict", f);
-	else if (t->n - t->further > 1 || t->shortened)
+	else if (counts_seeds)
 		fprintf(f, "%zu of %zu seed%s", t->passed, t->n, t->n == 1 ? "" : "s");
 	else if (catalogue_is_optional(l->lab, t->test->part))
 		fputs("optional", f);

@@ -132,7 +132,18 @@ int verdict_add_command(struct buf *b, const struct verdict_layout *l, const cha
 	if (!command || !*command)
 		return 0;
 	struct paragraph p = begin_field(l, label, INT_MAX);
-	p.used += (int)text_add(&p.out, slice_of(command), SIZE_MAX, false);
+	for (const char *next; *command; command = next) {
+		next = strstr(command + 1, " --");
+		if (!next || memchr(command, '\'', (size_t)(next - command))) /* spaces inside quotes would change it */
+			next = strchr(command, '\0');
+		struct slice option = { command, (size_t)(next - command) };
+		int room = l->columns - p.used % l->columns, needed = (int)text_columns(option);
+		if (!l->keeps_lines && *command == ' ' && needed > room && needed < l->columns - p.hanging) {
+			buf_printf(&p.out, "%*s", room + p.hanging - 1, "");
+			p.used += room + p.hanging - 1;
+		}
+		p.used += (int)text_add(&p.out, option, SIZE_MAX, false);
+	}
 	p.rows = (p.used + l->columns - 1) / l->columns;
 	return finish(b, &p);
 }

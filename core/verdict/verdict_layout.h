@@ -23,7 +23,7 @@ struct verdict_layout verdict_layout_pane(const struct style *);
 
 /* The text may have several lines. It is cut after `rows_max` rows. */
 int verdict_add_field(struct buf *, const struct verdict_layout *, const char *label, const char *text, int rows_max);
-/* On one line, so that it can be copied. */
+/* On one line, so that it can be copied. Spaces make a terminal wrap it between two options. */
 int verdict_add_command(struct buf *, const struct verdict_layout *, const char *label, const char *command);
 
 struct verdict_event {

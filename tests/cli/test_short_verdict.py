@@ -4,6 +4,7 @@ tests/labs/check-labs.py checks the size and the citations of every wrong node's
 import contextlib
 import json
 import re
+import subprocess
 
 from harness import DLAB, ROOT, main
 from learner_fixtures import WorkspaceTest
@@ -68,6 +69,23 @@ class ShortVerdict(WorkspaceTest):
         self.assertEqual(len(re.findall("^  ✓ ", text, re.M)), 1, text)
         self.assertRegex(text, r"  ✓ \d+ passed: one.*\n  ✗ three-nodes .*\n  - \d+ not run: ")
         self.assertRegex(text, r"(?s)  ✗ echo/three-nodes .*\n    repeat .*\n\d+ of \d+ tests passed")
+
+    def test_a_list_taller_than_the_terminal_has_each_test_once(self):
+        self.write("echo", ECHO.format(statement="value = 0"))
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.work, [DLAB, "test", "echo", "-j", "1"], width=80, height=5)
+            terminal.wait("status=")
+            history = subprocess.check_output(["tmux", "-S", self.folder / "tmux", "capture-pane", "-p", "-S", "-"])
+        self.assertEqual(history.decode().count("  ✗ one "), 1)
+
+    def test_a_terminal_does_not_wrap_a_duration_or_a_seed(self):
+        self.write("echo", ECHO.format(statement="value = 0"))
+        seed = "1234567890123456789"
+        text = "\n".join(self.screen_after(f"test echo -t three-nodes -j 1 --seed {seed}"))
+        self.assertRegex(text, rf"\n    repeat .*\n +--seed {seed}\b")
+        self.write("echo", ECHO.format(statement="pass"))
+        text = "\n".join(self.screen_after("test echo -t three-nodes -j 1 --seeds 100"))
+        self.assertRegex(text, r"100 of 100 seeds  [\d.]+ s\n")
 
     def test_only_the_first_failure_has_a_verdict_unless_verbose(self):
         self.write("echo", ECHO.format(statement="value = 0"))

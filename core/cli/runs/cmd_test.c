@@ -3,6 +3,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -399,6 +400,22 @@ static bool is_finished(const struct plan *p, const struct test_report *t)
 	return t->done == t->n && !needs_further_seed(p, t);
 }
 
+/* Long lines wrap, and escape sequences take no room. */
+static size_t rows_on_terminal(const char *text, int width)
+{
+	size_t rows = 0;
+	for (int used = 0; *text; text++)
+		if (*text == '\033') {
+			text += strspn(text + 1, "[0123456789;") + 1;
+		} else if (*text == '\n') {
+			rows += used ? (size_t)((used + width - 1) / width) : 1;
+			used = 0;
+		} else {
+			used += *text != '\r' && (*text & 0xc0) != 0x80;
+		}
+	return rows;
+}
+
 static void print_test_line(struct plan *p, const struct test_report *t)
 {
 	char *text = NULL;
@@ -408,8 +425,7 @@ static void print_test_line(struct plan *p, const struct test_report *t)
 		out_of_memory();
 	report_test_line(memory, &p->style, &p->report, t);
 	fclose(memory);
-	for (size_t i = 0; i < n; i++)
-		p->rows += text[i] == '\n';
+	p->rows += rows_on_terminal(text, p->style.width);
 	fputs(text, stdout);
 	fflush(stdout);
 	free(text);
@@ -580,10 +596,14 @@ static bool has_failure(const struct plan *p)
 	return false;
 }
 
-/* After a failure, one line stands for the tests that passed. A log cannot be rewritten, so it keeps their lines. */
+/* After a failure, one line stands for the tests that passed. A log cannot be rewritten, so it keeps their lines,
+ * and so does a terminal from which some have scrolled away. */
 static void fold_passed_tests(struct plan *p)
 {
+	struct winsize size;
 	report_clear_line(stdout, &p->style);
+	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row && p->rows >= size.ws_row)
+		return;
 	if (p->rows)
 		printf("\033[%zuA\033[J", p->rows);
 	report_folded(stdout, &p->style, &p->report, true);
