@@ -734,7 +734,10 @@ static const struct call calls[] = {
 
 static const char *why_refused(struct play *p, const struct op *op)
 {
-	(void)p;
+	struct slice context = field_value(op->request, "context");
+	if (op->code == ERROR_MALFORMED && context.s)
+		return play_text(p, "the request has the context %s, which one of your own gets returned. Which check rejects "
+			"it?", play_quote(p, context));
 	if (op->code == ERROR_MALFORMED)
 		return "this request is valid. Which check rejects it? A put need not have a context";
 	return op->code == ERROR_UNAVAILABLE || op->code == ERROR_CRASH ?

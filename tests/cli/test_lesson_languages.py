@@ -131,6 +131,12 @@ class Lessons(unittest.TestCase):
                  not set(re.findall(USES[language], code)) <= names[language])]
         self.assertEqual("\n".join(left), "")
 
+    def test_no_inline_code_becomes_a_comment_or_gains_an_index(self):
+        for lab, batch in batches_of_spans().items():
+            for spans in translate_spans(lab, batch).values():
+                changed = [code for span, code in spans.items() if code != span and not span.endswith("[i]")]
+                self.assertNotRegex("\n".join(changed), r"/\*|dlab_node\(d, i\)")
+
     def test_sizes_in_python_are_shown_only_in_python(self):
         self.assertIn("lines of Python", guide("shard", "--lang", "python"))
         self.assertIn("**Size.** A few lines of code.", guide("echo", "--lang", "c"))
