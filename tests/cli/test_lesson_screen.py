@@ -308,6 +308,22 @@ class LessonScreen(WorkspaceTest):
         self.dlab("next stream")
         self.assertIn("stream, part sink (4 of 5)", self.screen("120x35", "]]]"))
 
+    def test_a_storm_of_all_parts_is_not_counted_as_one(self):
+        self.dlab("next cap")
+        self.assertRegex(self.screen("120x35", "]]"), r"(?s)cap, part quorum \(3 of 3\).*Final test")
+        self.assertIn("cap, final test: ", self.screen("80x24", "]]]"))
+
+    def test_a_nearly_empty_picture_is_left_out(self):
+        terminal = self.open_terminal("stream")
+        terminal.press("]]")
+        terminal.wait("part barrier")
+        (self.work / "stream/stream.py").write_text((ROOT / "solutions/stream/python/stream.py").read_text())
+        terminal.wait("Press n to move on")
+        terminal.press("o")  # the run has been read when it can be shown
+        terminal.wait("Windows since")
+        terminal.press("q")
+        self.assertNotIn("Your nodes at the end", terminal.wait("Press n to move on").text)
+
     def test_the_last_tests_show_what_follows_the_parts(self):
         self.dlab("next raft")
         self.assertIn("The protocol on one page", self.screen("120x35", "]]]]]"))

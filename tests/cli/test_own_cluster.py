@@ -77,7 +77,7 @@ def the_storm_has_no_optional_part(terminal, work):
     terminal.start(work, [DLAB])
     terminal.wait("Lesson")
     terminal.press(":lesson mapreduce\r" + "]" * 5)
-    screen = terminal.wait(r"(?s)part storm.*The protocol on one page")
+    screen = terminal.wait(r"(?s)final test.*The protocol on one page")
     assert not screen.has("long tasks"), screen.text
 
 

@@ -134,8 +134,11 @@ static void draw_outline(const struct lesson *l, struct grid *g, struct rect r)
 	int gap = r.h >= 2 * s->parts_n + l->steps.n, y = r.y;
 	for (int i = 0; i < s->parts_n; i++) {
 		int x = draw_sign(g, r.x, y, result_of_part(s, i)) + 1, look = i == s->part ? LOOK_BOLD : LOOK_DIM;
-		if (s->parts[i])
-			grid_printf(g, x, y++, r.x + r.w - x, look, "Part %d: %s", i + 1, s->parts[i]->id);
+		int number = s->parts[i] ? study_part_number(s->lab, s->parts[i]) : 0;
+		if (number)
+			grid_printf(g, x, y++, r.x + r.w - x, look, "Part %d: %s", number, s->parts[i]->id);
+		else if (s->parts[i])
+			grid_str(g, x, y++, r.x + r.w - x, look, "Final test");
 		else
 			grid_str(g, x, y++, r.x + r.w - x, look, s->parts_n > 1 ? "Remaining tests" : "Tests");
 		y = (i == s->part ? draw_steps(l, g, r, y) : y) + gap;
@@ -155,6 +158,29 @@ static enum cluster_picture explaining_picture(struct dash *d)
 	return nodes_draw || is_explained ? cluster_pictures(d).picture[0] : x->passed;
 }
 
+/* Whether the marks for an empty cell far outnumber the entries. It reads the screen, because each kind of picture
+ * chooses which part of its data to show. Headings are bold or dim, and below the last mark, only boxes are entries. */
+static bool is_nearly_empty(const struct grid *g, struct rect r)
+{
+	enum { BLANKS_PER_ENTRY = 5 };
+	int blanks = 0, boxes = 0, words = 0, words_among_blanks = 0;
+	for (int y = r.y; y < r.y + r.h; y++) {
+		int blanks_above = blanks;
+		for (int x = r.x + 1; x < r.x + r.w; x++) {
+			const struct cell *c = &g->cells[y * g->w + x];
+			if (c->c == ' ' || c[-1].c != ' ')
+				continue;
+			blanks += c->look == LOOK_DIM && (c->c == grid_glyph(g, GLYPH_LIGHT) || c->c == '?');
+			if (c->c == grid_glyph(g, GLYPH_UP) || c->look & LOOK_REVERSE)
+				boxes++;
+			else
+				words += c->look != LOOK_DIM && c->look != LOOK_BOLD;
+		}
+		words_among_blanks = blanks > blanks_above ? words : words_among_blanks;
+	}
+	return boxes + words == 0 || blanks > BLANKS_PER_ENTRY * (boxes + words_among_blanks);
+}
+
 static void draw_passed_picture(struct dash *d, struct grid *g, struct rect r)
 {
 	size_t spots = g->spots_n;
@@ -164,6 +190,8 @@ static void draw_passed_picture(struct dash *d, struct grid *g, struct rect r)
 	view_cluster(d, g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 });
 	d->on_page = false;
 	g->spots_n = spots;
+	if (is_nearly_empty(g, r))
+		grid_fill(g, r, LOOK_PLAIN, ' ');
 }
 
 /* The end of a run that has passed, in the rows that the text leaves. */

@@ -141,6 +141,8 @@ enum study_list {
 
 /* "echo, part answer (1 of 3): requests and replies", neither wrapped nor sanitized. Owned by the caller. */
 char *study_title(const struct study *);
+/* As in the lesson, also where a course leaves out parts. 0 for a storm of all parts, which has no section there. */
+int study_part_number(const struct lab *, const struct part *);
 /* "Part \"answer\" of echo passed. Next: part \"line\" of echo." Owned by the caller. */
 char *study_passed_text(const struct study *);
 bool study_lab_passes(const struct study *);

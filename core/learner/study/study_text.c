@@ -49,16 +49,27 @@ void study_print_line(struct buf *b, const struct style *s, const char *colour, 
 
 /* --- the place --- */
 
+int study_part_number(const struct lab *lab, const struct part *part)
+{
+	int number = 1;
+	if (strcmp(part->id, "storm") == 0)
+		return 0;
+	lab = course_whole_lab(lab);
+	for (const struct part *p = NULL; (p = catalogue_next_part(lab, p)) && strcmp(p->id, part->id) != 0;)
+		number += strcmp(p->id, "storm") != 0;
+	return number;
+}
+
 char *study_title(const struct study *x)
 {
 	const struct part *part = x->parts[x->part];
 	if (x->chosen || !part)
 		return xasprintf("%s: %s", x->lab->id, x->lab->title);
-	int number = 0, parts = 0; /* the tests that belong to no part are not one */
-	for (int i = 0; i < x->parts_n; i++) {
-		parts += x->parts[i] != NULL;
-		number = i == x->part ? parts : number;
-	}
+	int number = study_part_number(x->lab, part), parts = 0;
+	if (!number)
+		return xasprintf("%s, final test: %s", x->lab->id, part->title);
+	for (const struct part *p = NULL; (p = catalogue_next_part(course_whole_lab(x->lab), p));)
+		parts = int_max(parts, study_part_number(x->lab, p));
 	return xasprintf("%s, part %s (%d of %d): %s", x->lab->id, part->id, number, parts, part->title);
 }
 
@@ -76,13 +87,17 @@ char *study_passed_text(const struct study *x)
 	if (x->chosen)
 		return xstrdup("The chosen tests passed.");
 	struct buf b = BUF_EMPTY;
-	if (part)
+	if (part && !study_part_number(x->lab, part))
+		buf_printf(&b, "The final test of %s passed. ", x->lab->id);
+	else if (part)
 		buf_printf(&b, "Part \"%s\" of %s passed. ", part->id, x->lab->id);
 	else
 		buf_printf(&b, "The lab %s passed. ", x->lab->id);
 	if (x->next.lab && study_lab_passes(x)) /* a course may have hidden tests */
 		buf_str(&b, course_followed() ? "All of the lab's visible tests pass. " : "The lab is complete. ");
-	if (x->next.lab && next)
+	if (x->next.lab && next && !study_part_number(x->next.lab, next))
+		buf_printf(&b, "Next: the final test of %s.", x->next.lab->id);
+	else if (x->next.lab && next)
 		buf_printf(&b, "Next: part \"%s\" of %s.", next->id, x->next.lab->id);
 	else if (x->next.lab)
 		buf_printf(&b, "Next: the %s %s.", x->next.lab == x->lab ? "remaining tests of" : "lab", x->next.lab->id);
