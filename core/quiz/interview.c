@@ -42,8 +42,8 @@ static void add_question(struct buf *b, const struct question *q, size_t number)
 		grade_html(b, "<pre>%s</pre>\n", q->commands);
 	else
 		grade_html(b, "<p>dlab knows no short answer, but %s</p>\n", q->hint);
-	grade_html(b, "<p>What goes wrong: %s.</p>\n<p>To show this run:</p>\n<pre>dlab open %s</pre>\n</details>\n", q->seen,
-		buf_cstr(&command));
+	grade_html(b, "<p>What goes wrong: %s.</p>\n<p>To show this run:</p>\n<pre>dlab open %s</pre>\n</details>\n",
+		q->seen, buf_cstr(&command));
 	buf_done(&intro);
 	buf_done(&code);
 	buf_done(&task);

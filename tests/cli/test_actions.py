@@ -230,7 +230,7 @@ EXPECTATIONS = {
     "full-run": Expect("Running|did not pass"),
     "build-step": Expect("This step turns these green"),
     "all-steps": Expect("stay open|stays closed"),
-    "short-route": Expect("offered after echo"),
+    "short-route": Expect("next --route"),
     "next-page": Expect("This step turns these green"),
     "previous-page": Expect("Latest failure"),
     "next-step": Expect("Step 2 of", first=["]", "w"]),

@@ -81,7 +81,7 @@ class ShortRoute(Learner):
         terminal = self.start()
         terminal.wait("echo, part line")
         terminal.press("R")
-        terminal.wait("offered after echo")
+        terminal.wait("next --route")
         shutil.copy(ROOT / "solutions/echo/python/echo.py", self.work / "echo")
         terminal.wait("(?s)Press n to move on.*press R instead")
         terminal.press("R")
@@ -142,6 +142,23 @@ class Recap(Learner):
         self.assertRegex(terminal.wait("Press Enter to return").text, "dlab test cap")  # the starter fails its tests
         terminal.press("Enter")
         terminal.wait("Press Enter to continue")
+
+    def test_a_lab_that_was_never_tried_comes_next(self):
+        self.finish("echo")
+        self.go_away(8)
+        terminal = self.start()
+        self.assertRegex(terminal.wait("Press Enter to continue").body, r"(?s)What comes next.*sockets.*press R")
+        terminal.press("R")
+        terminal.wait("You are on the short route")
+
+    def test_it_says_what_went_wrong(self):
+        self.finish("echo")
+        self.assertIn("You are on the short route", self.dlab("next --route Short"))
+        (self.work / "raft/raft.py").write_text("def (\n")
+        self.dlab("test raft -t elect-one -j 1", status=1)
+        self.go_away(8)
+        self.assertRegex(self.start().wait("Press Enter to continue").body,
+                         r"(?s)Where you were.*raft, part elect.*What happened: SyntaxError")
 
     def test_it_fits_with_every_other_lab_finished(self):
         self.finish(*[lab for lab in self.tests if lab != "raft"])

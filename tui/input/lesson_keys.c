@@ -132,7 +132,7 @@ void lesson_key_all_steps(struct dash *d, const char *arg)
 void lesson_key_short_route(struct dash *d, const char *arg)
 {
 	struct study *s = &d->lesson->study;
-	struct err e = { "the short route is offered after echo; see `dlab help next`" };
+	struct err e = { "to choose or leave the short route now, run `dlab next --route short|whole`" };
 	(void)arg;
 	if (!d->home.next.road.offers_short_route || road_choose_route(&s->w, true, &e) != 0) {
 		dash_say(d, true, "%s", e.text);

@@ -4,8 +4,9 @@
 
 #include "file_list.h"
 #include "lesson.h"
+#include "shorten.h"
 
-enum { DAYS_AWAY = 5, LABS_NAMED = 12 };
+enum { DAYS_AWAY = 5, LABS_NAMED = 12, BEGUN_NAMED = 3 };
 
 /* 0 if no test has run. */
 static int64_t last_test_s(struct progress *p)
@@ -63,10 +64,24 @@ static void print_finished(struct buf *b, const struct home *h, const struct sty
 	buf_done(&names);
 }
 
-static void print_place(struct buf *b, const struct lesson *l, const struct style *s)
+static void print_begun(struct buf *b, const struct home *h, const struct style *s)
 {
+	struct buf names = BUF_EMPTY;
+	int begun = 0;
+	for (const struct home_lab *lab = h->lab; lab < h->lab + h->n; lab++)
+		if (!lab->done && lab->passed && begun++ < BEGUN_NAMED)
+			buf_printf(&names, "%s%s (%d of %d tests)", names.n ? ", " : "", lab->lab->id, lab->passed, lab->tests);
+	if (begun)
+		study_print_line(b, s, "", "Partly: %s%s.", buf_cstr(&names), begun > BEGUN_NAMED ? " and more" : "");
+	buf_done(&names);
+}
+
+static void print_place(struct buf *b, const struct dash *d, const struct style *s)
+{
+	const struct lesson *l = d->lesson;
+	int lab = home_find(&d->home, l->lab->id);
 	char *title = study_title(&l->study);
-	study_print_line(b, s, s->bold, "Where you were");
+	study_print_line(b, s, s->bold, "%s", lab >= 0 && d->home.lab[lab].tried ? "Where you were" : "What comes next");
 	study_print_line(b, s, "", "%s.", title);
 	if (l->due >= 0)
 		study_print_line(b, s, "", "Step %d of %d, in %s.", l->step + 1, l->steps.n, l->study.file);
@@ -81,8 +96,12 @@ static void print_failure(struct buf *b, const struct latest_failure *f, const s
 		return;
 	}
 	study_print_line(b, s, s->red, "%s/%s (%s).", f->lab->id, f->test->id, f->test->title);
-	if (*f->rule)
-		study_print_line(b, s, "", "%s.", f->rule);
+	char seen[150];
+	shorten_copy(seen, sizeof seen, slice_of(f->seen));
+	if (*seen)
+		study_print_line(b, s, "", "What happened: %s", seen);
+	else if (*f->rule && !f->undecided)
+		study_print_line(b, s, "", "Broken rule: %s.", f->rule);
 }
 
 void lesson_print_recap(struct buf *b, const struct dash *d, const struct style *s)
@@ -90,11 +109,14 @@ void lesson_print_recap(struct buf *b, const struct dash *d, const struct style 
 	study_print_line(b, s, "", "Welcome back. You ran your last test %d days ago.", d->lesson->days_away);
 	buf_char(b, '\n');
 	print_finished(b, &d->home, s);
+	print_begun(b, &d->home, s);
 	buf_char(b, '\n');
-	print_place(b, d->lesson, s);
+	print_place(b, d, s);
 	buf_char(b, '\n');
 	print_failure(b, &d->home.failure, s);
 	buf_char(b, '\n');
+	if (d->home.next.road.offers_short_route)
+		study_print_line(b, s, "", "If you know the basics, press R for the short route to Raft.");
 	if (lesson_quiz_lab(d))
 		study_print_line(b, s, "", "Press z for a quiz on your %s node.", lesson_quiz_lab(d)->id);
 	study_print_line(b, s, s->bold, "Press Enter to continue.");

@@ -245,7 +245,7 @@ static int run(int argc, char **argv)
 		return EXIT_USAGE;
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_next, "%s", e.text);
-	rc = o.route ? choose_route(&w, strcmp(o.route, "short") == 0) : 0;
+	rc = o.route ? choose_route(&w, strcasecmp(o.route, "short") == 0) : 0;
 	if (rc == 0 && o.mode)
 		rc = set_mode(&w, strcmp(o.mode, "challenge") == 0);
 	if (rc == 0 && lab && w.doc)
