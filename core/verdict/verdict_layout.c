@@ -138,7 +138,7 @@ int verdict_add_command(struct buf *b, const struct verdict_layout *l, const cha
 			next = strchr(command, '\0');
 		struct slice option = { command, (size_t)(next - command) };
 		int room = l->columns - p.used % l->columns, needed = (int)text_columns(option);
-		if (!l->keeps_lines && *command == ' ' && needed > room && needed < l->columns - p.hanging) {
+		if (l->style->terminal && *command == ' ' && needed > room && needed < l->columns - p.hanging) {
 			buf_printf(&p.out, "%*s", room + p.hanging - 1, "");
 			p.used += room + p.hanging - 1;
 		}

@@ -734,7 +734,7 @@ static const struct call calls[] = {
 
 static const char *why_refused(struct play *p, const struct op *op)
 {
-	struct slice context = field_value(op->request, "context");
+	struct slice context = json_member(op->request, "context");
 	if (op->code == ERROR_MALFORMED && context.s)
 		return play_text(p, "the request has the context %s, which one of your own gets returned. Which check rejects "
 			"it?", play_quote(p, context));
