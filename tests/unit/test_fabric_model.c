@@ -281,10 +281,19 @@ static void inject_random(bool may_trace)
 	inject(text);
 }
 
-static void play(int steps, bool may_trace)
+static void settle(void)
 {
 	static const char *const repairs[] = { "heal", "release * > *", "manual n1,n2,n3 off", "resume n1,n2,n3",
 		"slow n1,n2,n3 off", "heal" };
+	for (size_t i = 0; i < ARRAY_LEN(repairs); i++)
+		inject(repairs[i]);
+	for (int i = 0; i < LONG_MS / 10 && !is_settled(); i++)
+		run_for(10);
+	assert_true(is_settled());
+}
+
+static void play(int steps, bool may_trace)
+{
 	start();
 	run_for(0);
 	while (steps-- > 0) {
@@ -294,11 +303,7 @@ static void play(int steps, bool may_trace)
 		post(node, FORMAT("\"hops\":%d", 1 + pick(3)));
 		run_for(pick(5));
 	}
-	for (size_t i = 0; i < ARRAY_LEN(repairs); i++)
-		inject(repairs[i]);
-	for (int i = 0; i < LONG_MS / 10 && !is_settled(); i++)
-		run_for(10);
-	assert_true(is_settled());
+	settle();
 }
 
 static const struct lie lies[] = {
@@ -353,6 +358,25 @@ static void proc(void **state)
 		prepare(&fabric_proc, NODES, seed % 3 ? "plain" : "ask", seed);
 		w->cluster.network = (struct network){ NS_PER_MS, .in_order = seed % 2 };
 		play(100, false);
+		finish();
+	}
+}
+
+/* While the node is paused, it gets several times as much as a pipe holds. */
+static void a_backlog_arrives_whole(void **state)
+{
+	(void)state;
+	for (int way = 0; way < 2 + can_trace(); way++) {
+		prepare(way == 0 ? &fabric_proc : &fabric_sim, NODES, way == 2 ? "own" : "plain", 1);
+		start();
+		while (!w->node[0].is_ready)
+			run_for(10);
+		inject("pause n1");
+		for (int i = 0; i < 100; i++)
+			post(0, FORMAT("\"padding\":\"%*d\"", 2000 + pick(1000), i));
+		run_for(1);
+		settle();
+		assert_int_equal(w->node[0].reported, 100);
 		finish();
 	}
 }
@@ -496,7 +520,8 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(sim_in_lockstep), cmocka_unit_test(sim_with_traced_nodes), cmocka_unit_test(proc),
-		cmocka_unit_test(misbehaviour_is_an_event), cmocka_unit_test(a_crash_can_tear_a_step),
+		cmocka_unit_test(a_backlog_arrives_whole), cmocka_unit_test(misbehaviour_is_an_event),
+		cmocka_unit_test(a_crash_can_tear_a_step),
 		cmocka_unit_test(a_server_node_names_its_needs), cmocka_unit_test(each_fault_is_possible_or_refused),
 	};
 	if (argc == 3 && strcmp(argv[1], "node") == 0)
