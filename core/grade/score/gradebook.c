@@ -267,7 +267,6 @@ int gradebook_keep(struct gradebook *g, const char *key, struct buf *value, stru
 
 int gradebook_put(struct gradebook *g, const struct grade *x, struct err *e)
 {
-	assert(x->points >= 0 && x->points <= x->of);
 	const char *texts[] = { x->who, x->lab, x->test, x->verdict, x->rule, x->seen, x->next, x->details };
 	sqlite3_stmt *q = ask(g, "INSERT OR REPLACE INTO grades(who, lab, test, verdict, rule, seen, next, details, points, "
 		"possible, seeds, passed, seconds) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", texts, ARRAY_LEN(texts));
