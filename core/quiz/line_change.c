@@ -73,7 +73,7 @@ static const char *replace(const struct scan *s, int line, size_t from, size_t t
 		s->file->text + to);
 }
 
-/* NULL unless it lies on one line. */
+/* NULL unless it lies on one line, and outside the declaration of a type. */
 static struct line_change *add(struct scan *s, size_t from, size_t to, int rank)
 {
 	const struct source_file *f = s->file;
@@ -88,6 +88,8 @@ static struct line_change *add(struct scan *s, size_t from, size_t to, int rank)
 	for (size_t i = 0; i < ARRAY_LEN(vocabulary); i++)
 		c.rank += code_mentions(text, vocabulary[i].words) ? vocabulary[i].bonus : 0;
 	struct slice head = source_code_line(f, c.function);
+	if (code_starts_with(head, "type") || (code_mentions(head, "struct") && !memchr(head.s, '(', head.n)))
+		return NULL;
 	c.rank -= in_loop ? 20 : 0; /* the loop might never end */
 	c.rank -= code_mentions(head, "show report print parse valid validate main") ? 60 : 0;
 	c.is_storage = code_mentions(span(f->code, from, to), STORAGE_WORDS) || code_mentions(head, STORAGE_WORDS);
@@ -166,7 +168,7 @@ static void scan_if(struct scan *s, size_t at)
 	if (find(s, from, to, ";") < to)
 		from = skip_blanks(s, find(s, from, to, ";") + 1);
 	size_t body_end = f->start[source_block_end(f, s->line)];
-	if (to >= body_end || find(s, from, to, "=>") < to)
+	if (to >= body_end || f->code[to + 1] == '=' || find(s, from, to, "=>") < to)
 		return;
 	struct slice body = span(f->code, to, body_end);
 	bool is_guard = code_mentions(body, "return continue break");
@@ -210,7 +212,9 @@ static bool is_removable(struct slice code)
 		return false;
 	if (*rest.s == '=')
 		return rest.s[1] != '>' && (dot || code_mentions(code, STORAGE_WORDS));
-	return strchr("([+-|", *rest.s);
+	if (strchr("([", *rest.s)) /* unlike a field such as `log []Entry`, or a method on one line */
+		return rest.s == code.s + name && !(*rest.s == '(' && slice_ends_with(code, "}"));
+	return strchr("+-|", *rest.s);
 }
 
 static void scan_statement(struct scan *s, struct slice code)
@@ -253,7 +257,8 @@ static void scan_file(struct scan *s)
 				buf_char(&open, code.s[i]);
 			else if (strchr(")]}", code.s[i]) && open.n)
 				open.n--;
-		continues = strchr(",\\+&|=?", code.s[code.n - 1]) && !slice_ends_with(code, "++");
+		continues = (strchr(",\\+&|=?", code.s[code.n - 1]) && !slice_ends_with(code, "++")) ||
+			(f->syntax != SYNTAX_PYTHON && slice_ends_with(code, " :"));
 		from += slice_starts_with(code, "} ") ? 2 : 0;
 		from += strncmp(f->code + from, "else ", 5) == 0 ? 5 : 0;
 		if (!is_inside && code_starts_with(slice_of(f->code + from), "if elif"))

@@ -60,7 +60,9 @@ static const struct { const char *path, *text, *changes; } samples[] = {
 		"              g(2))\n"
 		"    self.log('voted')\n"
 		"    self.save()\n"
-		"    return m.index >= self.index\n",
+		"    return m.index >= self.index\n"
+		"    if x := f():\n"
+		"        pass\n",
 		"1:4 if False or \\\n1:5 False:  # if (not\n1:10 pass\n1:11 return True\n" },
 	{ "raft/a.c",
 		"#define X if (a) \\\n\tsave();\n"
@@ -68,13 +70,16 @@ static const struct { const char *path, *text, *changes; } samples[] = {
 		"\t/* if (b) */\n"
 		"\tif (n->a && n->c == '(')\r\n"
 		"\t\tn->term = 1;\n"
-		"\tint x = 2;\n}\n",
+		"\tint x = n->a ? 2 :\n\t\tg(n);\n}\n"
+		"struct s {\n\tLIST(int) all;\n};\n",
 		"3:6 if (0)\n3:6 if (1)\n3:6 if (n->c == '(')\n3:6 if (n->a)\n3:7 ;\n" },
 	{ "raft/a.go",
 		"func f() {\n"
 		"\tif v, ok := m[`{`]; ok {\n"
 		"\t\tsave(v)\n"
-		"\t}\n}\n",
+		"\t}\n"
+		"\tvar x struct {\n\t\tlog []int\n\t}\n}\n"
+		"type disk interface {\n\tSave(x int)\n}\n",
 		"1:2 if v, ok := m[`{`]; (false && (ok)) {\n1:2 if v, ok := m[`{`]; (true || (ok)) {\n"
 		"1:3 if false { save(v) }\n" },
 	{ "raft/a.js",
