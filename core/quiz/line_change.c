@@ -5,6 +5,8 @@
 
 /* Weakening a condition tends to break safety, and strengthening it tends to break only progress. */
 enum { RANK_GUARD = 60, RANK_WEAKER = 55, RANK_STORAGE = 50, RANK_STATEMENT = 25, RANK_STRONGER = 15 };
+/* Without a whole condition of several operands, the crudest failure hides what each operand is for. */
+enum { PENALTY_ALL_OPERANDS = 20 };
 
 #define STORAGE_WORDS "save saved load persist restore fsync disk"
 
@@ -173,11 +175,15 @@ static void scan_if(struct scan *s, size_t at)
 	struct slice body = span(f->code, to, body_end);
 	bool is_guard = code_mentions(body, "return continue break");
 	to = trim_end(s, from, to);
+	size_t first = s->all->n;
 	struct line_change *never = add_constant(s, from, to, false, is_guard ? RANK_GUARD : RANK_STATEMENT);
 	if (never && !is_guard)
 		never->is_storage |= code_mentions(body, STORAGE_WORDS);
 	add_constant(s, from, to, true, is_guard ? RANK_STRONGER : RANK_WEAKER);
-	add_operands(s, from, to, !is_guard);
+	size_t whole_end = s->all->n;
+	if (add_operands(s, from, to, !is_guard))
+		for (size_t i = first; i < whole_end; i++)
+			s->all->change[i].rank -= PENALTY_ALL_OPERANDS;
 }
 
 /* The value of a `return` or an assignment, if it compares something. */

@@ -124,18 +124,29 @@ static void test_the_changes_of_each_language(void **state)
 	}
 }
 
-static void test_a_guard_ranks_above_validation_and_sends(void **state)
+static const struct line_change *best_change(struct fixture *f, const char *code)
 {
-	struct fixture *f = *state;
-	add_file(f, "raft/a.py", "def f(m):\n    if type(m) is not dict:\n        return\n    if m.term < term:\n"
-		"        return\n    node.send(m)\n");
+	add_file(f, "raft/a.py", code);
 	struct source_files files = files_of_raft(f);
 	struct line_changes all = line_changes_find(&f->arena, &files);
 	const struct line_change *best = all.change;
 	for (const struct line_change *c = all.change; c < all.change + all.n; c++)
 		best = c->rank > best->rank ? c : best;
+	return best;
+}
+
+static void test_a_guard_ranks_above_validation_and_sends(void **state)
+{
+	const struct line_change *best = best_change(*state, "def f(m):\n    if type(m) is not dict:\n        return\n"
+		"    if m.term < term:\n        return\n    node.send(m)\n");
 	assert_int_equal(best->line + 1, 4);
 	assert_string_equal(best->shown, "    if False:");
+}
+
+static void test_one_operand_ranks_above_the_whole_condition(void **state)
+{
+	const struct line_change *best = best_change(*state, "def f(m):\n    if m.term < term or busy:\n        return\n");
+	assert_string_equal(best->shown, "    if busy:");
 }
 
 static void test_the_files_are_the_labs_and_those_it_imports(void **state)
@@ -179,6 +190,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_the_changes_of_each_language, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_a_guard_ranks_above_validation_and_sends, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_one_operand_ranks_above_the_whole_condition, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_the_files_are_the_labs_and_those_it_imports, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_every_prefix_of_a_file_can_be_scanned, set_up, tear_down),
 	};
