@@ -432,5 +432,7 @@
   document.querySelector("[data-do=proof]").hidden = !evidence.length;
   const lastQueued = events.findLastIndex((e) => e.kind === "queue");
   const underLoad = events.findLastIndex((e) => e.i < lastQueued && !mute(e));
-  go(evidence.length ? evidence[evidence.length - 1] : Math.max(0, underLoad));
+  const firstAnswer = events.findIndex((e) => /^(reply|recv)$/.test(e.kind));
+  const started = events.findLastIndex((e) => e.kind === "start" && e.i < firstAnswer);
+  go(evidence.length ? evidence[evidence.length - 1] : Math.max(0, started, underLoad));
 })();

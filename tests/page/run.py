@@ -192,9 +192,17 @@ def a_measured_run_shows_its_queues(browser, folder):
     need(browser.run("document.querySelectorAll('#work span').length") == 0, "a node is slow from the start")
 
 
+def opens_after_the_nodes_have_started(browser, folder):
+    node = ROOT / "solutions/echo/python/echo.py"
+    browser.open(page_of(folder, "right.html", *"test echo -t three-nodes -- python3".split(), node))
+    need(browser.run("document.querySelectorAll('#board .down').length") == 0, "a node is down")
+    need(place(browser) < last(browser) / 2, "it opens at", place(browser))
+
+
 CHECKS = [opens_at_the_evidence, the_picture_marks_the_failure, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged,
           finds, finds_what_a_verdict_prints, controls_and_message_are_in_view, is_small,
-          hostile_texts_do_nothing, numbers_keep_their_digits, a_measured_run_shows_its_queues]
+          hostile_texts_do_nothing, numbers_keep_their_digits, a_measured_run_shows_its_queues,
+          opens_after_the_nodes_have_started]
 
 
 def main():
