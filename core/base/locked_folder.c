@@ -9,6 +9,7 @@
 
 #include "file_list.h"
 #include "files.h"
+#include "subprocess.h"
 
 /* A symbolic link to the folder's own name, so that a copy that a user keeps under another name is not marked. */
 #define MARKER ".dlab-scratch"
@@ -42,6 +43,22 @@ int locked_folder_open(struct locked_folder *f, const char *parent, struct err *
 	f->path = absolute ? locked_folder_create(absolute, &f->lock) : NULL;
 	free(absolute);
 	return f->path ? 0 : err_errno(e, "cannot create a temporary folder in %s", parent);
+}
+
+/* It forks twice, because the end of a run kills every descendant of its process. */
+void locked_folder_remove_on_exit(const struct locked_folder *f)
+{
+	pid_t pid = f->path ? fork() : -1;
+	if (pid > 0)
+		subprocess_wait(pid);
+	if (pid != 0)
+		return;
+	if (setsid() >= 0 && fork() == 0) {
+		closefrom(0);
+		if (flock(open(f->path, O_RDONLY | O_DIRECTORY), LOCK_EX) == 0)
+			tree_remove(f->path, &(struct err){ "" });
+	}
+	_exit(0);
 }
 
 void locked_folder_close(struct locked_folder *f)

@@ -58,6 +58,7 @@ int site_build_demos(struct site *s, struct err *e)
 	if (back < 0)
 		return err_errno(e, "cannot open the current folder");
 	int rc = locked_folder_open(&folder, scratch_folder(), e);
+	locked_folder_remove_on_exit(&folder);
 	if (rc == 0 && chdir(folder.path) != 0)
 		rc = err_errno(e, "cannot enter %s", folder.path);
 	for (size_t i = 0; rc == 0 && i < s->demos.n; i++)
