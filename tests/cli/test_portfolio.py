@@ -4,13 +4,15 @@ import json
 import os
 import re
 import shutil
+import signal
 import socket
 import subprocess
+import time
 from pathlib import Path
 from xml.etree import ElementTree
 
 from course_fixtures import WITH_SCENARIOS, course
-from harness import ROOT, Case, main
+from harness import DLAB, ROOT, SOAK, Case, main
 
 LANGUAGES = ("python", "c", "go", "javascript", "java", "rust")
 
@@ -54,17 +56,24 @@ class Workspace(Case):
         self.work /= "w"
         os.chdir(self.work)
 
-    def finish_echo_in_a_course(self):
+    def finish_echo_in_a_course(self, more=""):
         """The course has two of echo's tests, and two of its own."""
-        for name, text in course(WITH_SCENARIOS).items():
+        for name, text in course(WITH_SCENARIOS + more).items():
             Path("ds", name).parent.mkdir(parents=True, exist_ok=True)
             Path("ds", name).write_text(text)
         self.new("--course ds")
         Path("echo/echo.py").write_text(TALKATIVE)
         Path("echo/answer.py").write_text(ANSWER)
 
-    def changed(self, status=0):
-        report = json.loads(self.dlab("test --changed --json - --junit junit.xml", status=status))
+    def finish(self, lab):
+        """With the reference solution in C, which is the fastest."""
+        subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "node", ROOT / f"solutions/{lab}/c/{lab}.c"], check=True)
+        config = json.loads(Path("dlab.json").read_text())
+        config["labs"][lab] = {"run": ["./node"]}
+        Path("dlab.json").write_text(json.dumps(config))
+
+    def changed(self, status=0, labs=""):
+        report = json.loads(self.dlab(f"test --changed {labs} --json - --junit junit.xml", status=status))
         failures = ElementTree.parse("junit.xml").findall(".//failure")
         self.assertEqual((report["passed"], not failures), (status == 0, status == 0))
         return {lab["lab"]: lab["status"] for lab in report["labs"]}
@@ -91,6 +100,25 @@ class Changed(Workspace):
             self.assertEqual(self.changed(status=1), {"echo": "failed"})
         shutil.rmtree(".dlab")
         self.assertEqual(self.changed(), {"echo": "unfinished"})
+        self.assertIn("not counted. To count them, run `dlab test --changed echo`", self.says("test --changed"))
+        self.assertEqual(self.changed(status=1, labs="echo"), {"echo": "failed"})
+
+    def test_a_named_lab_must_pass_even_if_it_is_a_starter(self):
+        self.finish_echo_in_a_course()
+        self.assertEqual(self.changed(labs="echo"), {"echo": "passed"})
+        self.dlab("reset echo")
+        self.assertEqual(self.changed(status=1, labs="echo"), {"echo": "failed"})
+
+    def test_code_that_has_passed_must_not_vanish_except_by_a_reset(self):
+        self.finish_echo_in_a_course()
+        self.changed()
+        Path("echo/answer.py").unlink()
+        Path("echo/echo.py").unlink()
+        self.assertEqual(self.changed(status=1), {"echo": "failed"})
+        shutil.rmtree("echo")
+        self.assertEqual(self.changed(status=1), {"echo": "failed"})
+        self.dlab("reset echo")
+        self.assertEqual(self.changed(), {})
 
     def test_a_second_file_counts_and_a_lab_must_build_and_start(self):
         self.new("--lang c")
@@ -105,15 +133,18 @@ class Changed(Workspace):
         self.dlab("test --changed", status=2)
         self.dlab("site out --portfolio", status=2)
         self.new()
-        for words in "echo", "-t one", "--seeds 3", "--html a.html", "--watch", "-- true":
+        self.dlab("site out -j 1", status=2)
+        for words in "ehco", "echo ehco", "-t one", "--seeds 3", "--html a.html", "--watch", "-- true":
             self.dlab(f"test --changed {words}", status=2)
         self.dlab("test --changed", cwd="raft")
 
 
 class Portfolio(Workspace):
-    def site(self):
-        self.dlab("site ../out --portfolio")
-        return {file.name: file.read_text() for file in Path("../out").iterdir()}
+    stderr = subprocess.STDOUT
+
+    def site(self, status=0):
+        self.said = self.says("site ../out --portfolio -j 1", status=status)
+        return {file.name: file.read_text() for file in Path("../out").glob("*")}
 
     def test_it_shows_what_passes_now_and_no_secret(self):
         self.finish_echo_in_a_course()
@@ -122,17 +153,85 @@ class Portfolio(Workspace):
         page = pages["lab-echo.html"]
         self.assertIn("please echo", page)
         self.assertEqual(re.findall(r"<tr><td><code>(.*?)<", page), ["one", "three-nodes"])
-        self.assertIn("Faults that it survived: none", page)
-        self.assertRegex(page, "Checked by <code>one</code>")
+        self.assertIn("Its tests injected no faults.", page)
+        self.assertRegex(page, "Checked by <code>one</code> with no faults")
         self.assertNotIn("reference solution", page)
         for secret in os.getcwd(), socket.gethostname() + ".host", "private_function", ".py", "img src", "python":
             self.assertNotIn(secret, re.sub(r"<style>.*</style>", "", "".join(pages.values()), flags=re.S))
+        Path("echo/answer.py").write_text(WRONG_ANSWER)
+        self.assertEqual(self.site(status=1), pages)
+        self.assertIn("No lab passes", self.said)
+        self.dlab("site echo --portfolio", status=2)
+
+    def test_a_fault_belongs_to_the_tests_that_inject_it(self):
+        tests = "count-restart use-two" + " storm" * SOAK
+        self.finish_echo_in_a_course(f"\nassignment: clocks\nlab: lamport\nparts: {tests}\npoints: 10\n")
+        self.dlab("reset echo")
+        self.finish("lamport")
+        page = self.site()["lab-lamport.html"]
+        rules = dict(re.findall(r'<li value="(\d+)">(.*?)</li>', page, flags=re.S))
+        self.assertIn("<code>count-restart</code> with crashes", rules["4"])
+        self.assertRegex(rules["10"], r"(?s)Mutual exclusion.*use-two</code> with no faults")
+        self.assertEqual("<code>storm</code>" in rules["10"], SOAK)
+        self.assertNotIn("crash", rules["10"])  # `storm` has crashes, but not in its runs of the lock
+        lock = page[page.index("<h3>Part <code>use<"):]
+        self.assertRegex(lock, r"<details open><summary>Fault model: the lock .*assumed.*nodes do not crash")
+
+    def test_losing_a_published_or_finished_lab_is_a_failure(self):
+        self.finish_echo_in_a_course("\nassignment: ids\nlab: unique-ids\nparts: one-node\npoints: 10\n")
+        self.finish("unique-ids")
+        self.site()
         Path("../out/CNAME").write_text("mine")
         Path("echo/answer.py").write_text(WRONG_ANSWER)
-        pages = self.site()
-        self.assertEqual(sorted(pages), [".dlab-site", "CNAME", "index.html"])
+        pages = self.site(status=1)
+        self.assertIn("echo was finished or published", self.said)
+        self.assertEqual(sorted(pages), [".dlab-site", "CNAME", "index.html", "lab-unique-ids.html"])
         self.assertNotIn("echo", pages["index.html"])
-        self.dlab("site echo --portfolio", status=2)
+        self.site()
+        Path("echo/answer.py").write_text(ANSWER)
+        self.dlab("test echo")
+        shutil.rmtree("echo")
+        self.site(status=1)
+        self.dlab("reset echo")
+        self.site()
+
+    def test_a_violation_with_another_seed_must_be_cleared(self):
+        self.finish_echo_in_a_course()
+        Path("echo/answer.py").write_text(WRONG_ANSWER)
+        self.dlab("test echo -t one --seed 7 --diagnose never", status=1)
+        Path("echo/answer.py").write_text(ANSWER)
+        self.assertEqual(self.site(status=1), {})
+        self.dlab(re.search("`dlab (.*?)`", self.said)[1])
+        self.assertIn("lab-echo.html", self.site())
+
+    def test_a_violation_under_load_leaves_the_lab_out(self):
+        self.finish_echo_in_a_course()
+        Path("echo/answer.py").write_text("count = iter(range(10**9))\n" + ANSWER.replace(
+            'body["echo"]}', 'body["echo"] if next(count) < 200 else 0}'))
+        self.assertEqual(self.site(status=1), {})
+        self.assertIn("it breaks a rule in `dlab bench echo`", self.said)
+
+    def test_code_must_not_change_during_the_tests(self):
+        self.finish_echo_in_a_course()
+        Path("echo/answer.py").write_text(ANSWER + 'print("# more", file=open(__file__, "a"))\n')
+        self.assertEqual(self.site(status=3), {})
+        self.assertIn("changed while it was being tested", self.said)
+
+    def test_ctrl_c_leaves_no_temporary_folder(self):
+        self.finish_echo_in_a_course()
+        temporary = self.work.parent / "tmp"
+        temporary.mkdir()
+        os.mkfifo("started")
+        Path("echo/answer.py").write_text(f"open({str(self.work / 'started')!r}, 'w').close()\nwhile True: pass\n")
+        with subprocess.Popen([DLAB, "site", "../out", "--portfolio"], env={**os.environ, "TMPDIR": str(temporary)},
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as site:
+            Path("started").read_text()
+            self.assertTrue(list(temporary.iterdir()))
+            site.send_signal(signal.SIGINT)
+        deadline = time.monotonic() + 60
+        while list(temporary.iterdir()) and time.monotonic() < deadline:
+            time.sleep(0.02)
+        self.assertEqual(list(temporary.iterdir()), [])
 
     def test_it_names_a_reference_solution(self):
         self.finish_echo_in_a_course()

@@ -10,9 +10,12 @@
 
 extern const struct command cmd_site;
 
+enum { JOBS_MAX = 64 };
+
 struct options {
 	bool challenge, no_demos, portfolio;
 	const char *course;
+	int64_t jobs;
 };
 
 static int build(struct site *site, const char *folder, struct err *e)
@@ -31,14 +34,19 @@ static int write_portfolio(const struct options *o, const char *folder)
 	struct site site = { 0 };
 	struct err e = { "" };
 	if (o->course || o->challenge || o->no_demos)
-		return cmd_usage(&cmd_site, "--portfolio cannot be combined with other options");
+		return cmd_usage(&cmd_site, "--portfolio can be combined only with --jobs");
 	if (course_follow_here(false, false, &e) != 0 || workspace_open(&w, &e) != 0)
 		return cmd_world(&e);
 	arena_init(&site.arena);
-	int status = w.doc ? EXIT_PASSED : cmd_usage(&cmd_site, "--portfolio needs a workspace; `dlab new` creates one");
-	if (w.doc && (site_build_portfolio(&site, &w, &e) != 0 || site_write(&site, folder, &e) != 0))
+	int lost = w.doc ? site_build_portfolio(&site, &w, folder, (int)o->jobs, &e) : 0;
+	int status = lost || site.files_n <= 1 ? EXIT_FAILED : EXIT_PASSED;
+	if (!w.doc)
+		status = cmd_usage(&cmd_site, "--portfolio needs a workspace; `dlab new` creates one");
+	else if (lost < 0 || (site.files_n > 1 && site_write(&site, folder, &e) != 0))
 		status = cmd_world(&e);
-	if (status == EXIT_PASSED)
+	else if (site.files_n == 1)
+		printf("No lab passes, so nothing in %s was changed.\n", folder);
+	else
 		printf("Wrote a portfolio of %zu lab%s. Open %s/index.html in a browser.\n", site.files_n - 1,
 			site.files_n == 2 ? "" : "s", folder);
 	site_close(&site);
@@ -61,6 +69,8 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_site, "%s", e.text);
 	if (o.portfolio)
 		return write_portfolio(&o, words.word[0]);
+	if (o.jobs)
+		return cmd_usage(&cmd_site, "--jobs needs --portfolio");
 	struct course *course = o.course ? course_load_source(o.course, &e) : NULL;
 	if (o.course && !course)
 		return cmd_usage(&cmd_site, "%s", e.text);
@@ -80,13 +90,16 @@ static const struct cmd_option options[] = {
 	  .help = "leave out the demos, which take most of the time and space" },
 	{ .name = "portfolio", OPTION_FLAG(struct options, portfolio),
 	  .help = "instead, test this workspace's labs, and show those that pass: their rules, faults, speed and a replay, "
-		"but no source, logs, paths or tests of a course" },
+		"but no source, logs, paths or tests of a course. Exits with 1 if a finished or published lab fails, or none "
+		"passes" },
+	{ .name = "jobs", .letter = 'j', .value = "N", OPTION_NUMBER(struct options, jobs, 1, JOBS_MAX),
+	  .help = "with --portfolio: number of worker processes (default: one per core)" },
 	{ 0 },
 };
 
 const struct command cmd_site = {
 	.name = "site",
-	.arguments = "DIR [--course DIR] [--challenge] [--no-demos] [--portfolio]",
+	.arguments = "DIR [--course DIR] [--challenge] [--no-demos] [--portfolio [-j N]]",
 	.summary = "Write the course, or your portfolio, as a static web site",
 	.help = "Writes the roadmap, the lessons with their figures and demos, the glossary, "
 		"the manual and a search page.\n"

@@ -78,9 +78,10 @@ int site_build_demos(struct site *, struct err *);
 
 /* --- site_portfolio.c --- */
 
-/* Tests the workspace's labs, and adds index.html and a page for each lab that passes. It needs only the arena. */
+/* Tests the workspace's labs, and adds index.html and a page for each lab that passes. It needs only the arena.
+ * Returns how many labs do not pass although they are finished or in the folder's portfolio; or -1 and an error. */
 struct workspace;
-int site_build_portfolio(struct site *, struct workspace *, struct err *);
+int site_build_portfolio(struct site *, struct workspace *, const char *folder, int jobs, struct err *);
 
 /* --- site_folder.c --- */
 

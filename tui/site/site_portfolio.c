@@ -12,6 +12,7 @@
 #include "changed_labs.h"
 #include "cmd.h"
 #include "compare.h"
+#include "course_view.h"
 #include "event_types.h"
 #include "export_player.h"
 #include "files.h"
@@ -28,6 +29,7 @@
 enum { TESTS_MAX = 1024, TEXT_MAX = 1 << 22, REPLAY_EVENTS = 10000 };
 /* Bits of a set of faults, after those of enum fault_kind. */
 enum { BYZANTINE = FAULT_KIND_COUNT, SCRIPTED, FAULT_BITS };
+#define INDEX_TITLE "Finished labs"
 #define BIT(n) (UINT64_C(1) << (n))
 
 static const char *const fault_names[FAULT_BITS] = {
@@ -41,7 +43,7 @@ static const char *const fault_names[FAULT_BITS] = {
 struct portfolio {
 	struct site *site;
 	struct workspace *workspace;
-	const char *home, *scratch;
+	const char *home, *scratch, *earlier_index;
 	const char *origin;       /* "dlab 1.2.3 on 2030-01-31" */
 	_Atomic uint64_t *faults; /* of each test of the current lab; shared with the worker processes */
 	struct buf cards;         /* owned */
@@ -96,49 +98,6 @@ static bool is_complete(const struct test_report *t)
 	return !t->skipped && situations_all_reached(&t->situations);
 }
 
-/* A rule ends with "Tests: `a`, `b`.", and is listed if one of those has run completely. */
-static void add_rule(struct buf *b, const struct lab_report *r, const struct lesson_rule *rule, const char *text)
-{
-	const char *end = NULL;
-	for (const char *at = text; (at = strstr(at, "Test")); at++)
-		end = at;
-	struct buf tests = BUF_EMPTY;
-	for (const struct test_report *t = r->tests; end && t < r->tests + r->n; t++) {
-		char *quoted = xasprintf("`%s`", t->test->id);
-		if (is_complete(t) && strstr(end, quoted))
-			buf_printf(&tests, " <code>%s</code>", t->test->id);
-		free(quoted);
-	}
-	if (tests.n) {
-		buf_printf(b, "<li value=\"%d\"><details><summary>", rule->number);
-		export_add_xml(b, rule->title);
-		buf_str(b, "</summary><p>");
-		bool in_code = false;
-		for (const char *at = text + strcspn(text, ".") + 1; at < end; in_code = !in_code) {
-			size_t n = strcspn(at, "`");
-			buf_str(b, in_code ? "<code>" : "");
-			export_add_xml(b, (struct slice){ at, at + n < end ? n : (size_t)(end - at) });
-			buf_str(b, in_code ? "</code>" : "");
-			at += n + 1;
-		}
-		buf_printf(b, "\nChecked by%s.</p></details></li>\n", buf_cstr(&tests));
-	}
-	buf_done(&tests);
-}
-
-static void add_rules(struct buf *b, const struct lab_report *r, struct slice lesson)
-{
-	json_t *texts = lesson_rules_as_text(lesson), *text;
-	struct lesson_rule rule;
-	const char *number;
-	buf_str(b, "<h2>Rules that it upheld</h2>\n<ol class=\"rules\">\n");
-	json_object_foreach(texts, number, text)
-		if (lesson_rule_find(lesson, (int)strtol(number, NULL, 10), &rule) && lesson_rule_needs_test(&rule))
-			add_rule(b, r, &rule, json_string_value(text));
-	buf_str(b, "</ol>\n");
-	json_decref(texts);
-}
-
 static void add_faults(struct buf *b, uint64_t faults)
 {
 	const char *comma = "";
@@ -147,7 +106,69 @@ static void add_faults(struct buf *b, uint64_t faults)
 			buf_printf(b, "%s%s", comma, fault_names[kind]);
 			comma = ", ";
 		}
-	buf_str(b, *comma ? "" : "none");
+	buf_str(b, *comma ? "" : "no faults");
+}
+
+/* Text in which backquotes mark code. */
+static void add_prose(struct buf *b, const char *at, const char *end)
+{
+	for (bool in_code = false; at < end; in_code = !in_code) {
+		size_t n = strcspn(at, "`");
+		buf_str(b, in_code ? "<code>" : "");
+		export_add_xml(b, (struct slice){ at, at + n < end ? n : (size_t)(end - at) });
+		buf_str(b, in_code ? "</code>" : "");
+		at += n + 1;
+	}
+}
+
+/* A rule ends with "Tests: `a`, `b`.", and is listed if one of those has run completely. A storm's runs differ in
+ * their faults and in the rules that they check, so a storm's faults are not attributed to any rule. */
+static void add_rule(struct buf *b, const struct portfolio *p, const struct lab_report *r,
+	const struct lesson_rule *rule, const char *text)
+{
+	bool is_assumed = lesson_rule_is_assumption(rule);
+	const char *end = text + strlen(text);
+	for (const char *at = text; !is_assumed && (at = strstr(at, "Test")); at++)
+		end = at;
+	struct buf tests = BUF_EMPTY;
+	for (const struct test_report *t = r->tests; t < r->tests + r->n; t++) {
+		if (!is_complete(t) || !strstr(end, arena_printf(&p->site->arena, "`%s`", t->test->id)))
+			continue;
+		buf_printf(&tests, "\nChecked by <code>%s</code>%s", t->test->id,
+			t->test->storms ? " in some or all of its runs" : " with ");
+		if (!t->test->storms)
+			add_faults(&tests, p->faults[t - r->tests]);
+		buf_char(&tests, '.');
+	}
+	if (is_assumed || (tests.n && lesson_rule_needs_test(rule))) {
+		buf_printf(b, "<li value=\"%d\"><details%s><summary>", rule->number, is_assumed ? " open" : "");
+		add_prose(b, text, text + rule->title.n);
+		buf_str(b, is_assumed ? " <span class=\"tag\">assumed</span></summary><p>" : "</summary><p>");
+		add_prose(b, text + rule->title.n + strlen("."), end);
+		buf_printf(b, "%s</p></details></li>\n", buf_cstr(&tests));
+	}
+	buf_done(&tests);
+}
+
+/* Part by part, because a fault model may apply only to the rules of its part. */
+static void add_rules(struct buf *b, const struct portfolio *p, const struct lab_report *r, struct slice lesson)
+{
+	json_t *texts = lesson_rules_as_text(lesson), *text;
+	struct lesson_rule rule;
+	const char *number, *part = NULL;
+	buf_str(b, "<h2>Rules that it upheld, and what they assume</h2>\n<p>Open a rule to see its tests and their faults. "
+		"The assumptions come from the lesson, and are not results.</p>\n");
+	json_object_foreach(texts, number, text) {
+		if (!lesson_rule_find(lesson, (int)strtol(number, NULL, 10), &rule))
+			continue;
+		if (rule.part.s != part)
+			buf_printf(b, "%s<h3>Part <code>%.*s</code></h3>\n<ol class=\"rules\">\n", part ? "</ol>\n" : "",
+				SLICE_ARG(rule.part));
+		part = rule.part.s;
+		add_rule(b, p, r, &rule, json_string_value(text));
+	}
+	buf_str(b, part ? "</ol>\n" : "");
+	json_decref(texts);
 }
 
 static void add_tests(struct buf *b, const struct portfolio *p, const struct lab_report *r)
@@ -158,6 +179,7 @@ static void add_tests(struct buf *b, const struct portfolio *p, const struct lab
 		export_add_text(b, t->test->title);
 		buf_str(b, is_complete(t) ? "" : " <span class=\"tag\">only partly checked</span>");
 		buf_printf(b, t->done > 1 ? "<td>1 to %zu<td>" : "<td>%zu<td>", t->done);
+		buf_str(b, t->test->storms ? "in some runs, which need not check every rule: " : "");
 		add_faults(b, p->faults[t - r->tests]);
 		buf_char(b, '\n');
 	}
@@ -243,11 +265,12 @@ static void add_summary(struct buf *b, const struct portfolio *p, const struct l
 		runs += r->tests[i].done;
 		faults |= p->faults[i];
 	}
-	buf_printf(b, "<p>It passed %zu of the lab's %zu tests, in %zu %s runs.%s</p>\n<p>Faults that it survived: ", r->n,
+	buf_printf(b, "<p>It passed %zu of the lab's %zu tests, in %zu %s runs.%s</p>\n<p>Its tests injected ", r->n,
 		catalogue_tests(registry_find(r->lab->id)), runs, report_is_real_time(r) ? "real-time" : "simulated",
 		has_reference(p, r) ? " <b>The code includes a file of dlab's reference solution.</b>" : "");
 	add_faults(b, faults);
-	buf_str(b, ".</p>\n");
+	buf_str(b, faults & ~BIT(SCRIPTED) ? ". A rule may have been tested under only some of these, or none.</p>\n" :
+		".</p>\n");
 }
 
 /* Appends dlab's own lesson, never that of a course. */
@@ -268,7 +291,7 @@ static int write_lab(struct buf *b, struct portfolio *p, const struct lab_report
 	begin_page(b, arena_printf(&p->site->arena, "%s: %s", lab->id, lab->title), key);
 	add_summary(b, p, r);
 	buf_printf(b, "<p class=\"dim\">Tested with %s.</p>\n", p->origin);
-	add_rules(b, r, buf_as_slice(lesson));
+	add_rules(b, p, r, buf_as_slice(lesson));
 	for (size_t i = 0; roadmap_prerequisite(lab, i); i++) /* their messages may be in the replay */
 		read_lesson(p, roadmap_prerequisite(lab, i), lesson, &(struct err){ "" });
 	if (add_replay(b, p, r, buf_cstr(lesson), key, e) != 0)
@@ -292,12 +315,19 @@ static int add_lab(void *ctx, struct lab_report *r)
 {
 	const struct portfolio *p = ctx;
 	struct progress *progress = progress_look(p->workspace->state, &(struct err){ "" });
-	const struct test *failed = violation_find(progress, r->lab, NULL).test; /* perhaps of another seed */
+	const struct violation violation = violation_find(progress, r->lab, NULL); /* perhaps of another seed */
 	progress_close(progress);
+	const struct test *failed = NULL;
 	for (const struct test_report *t = r->tests; t < r->tests + r->n; t++)
 		failed = t->worst ? t->test : failed;
 	if (failed) {
 		printf("%s is left out; `dlab test %s -t %s` shows why.\n", r->lab->id, r->lab->id, failed->id);
+		return EXIT_FAILED;
+	}
+	if (violation.test) {
+		char *command = violation_command(&violation);
+		printf("%s is left out: it broke a safety rule earlier, so `%s` must pass first.\n", r->lab->id, command);
+		free(command);
 		return EXIT_FAILED;
 	}
 	struct buf page = BUF_EMPTY, lesson = BUF_EMPTY;
@@ -307,29 +337,49 @@ static int add_lab(void *ctx, struct lab_report *r)
 	return status;
 }
 
-static int add_labs(struct portfolio *p, struct err *e)
+/* Whether the lab has a page in the earlier portfolio, or is finished and has not been reset. */
+static bool is_expected(const struct portfolio *p, const struct lab *lab)
 {
+	struct progress *progress = progress_look(p->workspace->state, &(struct err){ "" });
+	bool has_public_test = false;
+	for (const struct test *t = lab->tests; t->id; t++)
+		has_public_test |= catalogue_test(course_whole_lab(lab), t->id) != NULL;
+	bool is_finished = progress && has_public_test && road_is_done(lab, progress) && !road_is_practice(lab, progress);
+	progress_close(progress);
+	const char *cards = strstr(p->earlier_index, "<h1>" INDEX_TITLE);
+	return is_finished || (cards && strstr(cards, arena_printf(&p->site->arena, "\"lab-%s.html\"", lab->id)));
+}
+
+static int add_labs(struct portfolio *p, int jobs, struct err *e)
+{
+	int lost = 0;
 	for (const struct lab *lab = NULL; (lab = roadmap_after(lab));) {
-		int is_changed = registry_folder(lab->id) ? 0 : lab_is_changed(p->workspace, lab, e);
+		if (registry_folder(lab->id))
+			continue;
+		int is_changed = lab_is_changed(p->workspace, lab, e);
 		memset(p->faults, 0, TESTS_MAX * sizeof *p->faults);
-		const struct quiet_test test = { lab, .is_public = true, .ctx = p, .adapt = adapt_job, .use = add_lab };
+		const struct quiet_test test = { lab, jobs, .is_public = true, .ctx = p, .adapt = adapt_job, .use = add_lab };
 		if (is_changed < 0)
 			return -1;
-		if (is_changed && test_quietly(p->workspace, &test) == EXIT_WORLD)
+		int status = is_changed ? test_quietly(p->workspace, &test) : EXIT_FAILED;
+		if (status == EXIT_WORLD)
 			return err_set(e, "the portfolio was not written");
+		if (status != EXIT_PASSED && is_expected(p, lab)) {
+			printf("%s was finished or published, but its current code is missing or does not pass.\n", lab->id);
+			lost++;
+		}
 		fflush(stdout);
 	}
 	struct buf b = BUF_EMPTY;
-	begin_page(&b, "Finished labs", NULL);
+	begin_page(&b, INDEX_TITLE, NULL);
 	buf_printf(&b, "<p>In each lab, a program runs as the nodes of a cluster, while dlab injects faults and checks the "
 		"results. These pages report the runs of %s. Tests can find bugs, but are not a proof.</p>\n"
-		"<ul class=\"cards\">\n%s</ul>\n</main>\n</body>\n</html>\n", p->origin,
-		p->cards.n ? buf_cstr(&p->cards) : "<li>No lab is finished yet.\n");
+		"<ul class=\"cards\">\n%s</ul>\n</main>\n</body>\n</html>\n", p->origin, buf_cstr(&p->cards));
 	site_add_file(p->site, "index.html", &b);
-	return 0;
+	return lost;
 }
 
-int site_build_portfolio(struct site *s, struct workspace *w, struct err *e)
+int site_build_portfolio(struct site *s, struct workspace *w, const char *folder, int jobs, struct err *e)
 {
 	char date[16], *home = dlab_home(e);
 	strftime(date, sizeof date, "%F", localtime(&(time_t){ time(NULL) }));
@@ -339,12 +389,17 @@ int site_build_portfolio(struct site *s, struct workspace *w, struct err *e)
 	if (p.faults == MAP_FAILED)
 		out_of_memory();
 	int rc = home ? locked_folder_open(&scratch, scratch_folder(), e) : -1;
+	locked_folder_remove_on_exit(&scratch);
+	struct buf index = BUF_EMPTY;
+	file_read(path_join(&s->arena, folder, "index.html"), TEXT_MAX, &index, &(struct err){ "" });
 	p.scratch = scratch.path;
+	p.earlier_index = buf_cstr(&index);
 	if (rc == 0)
-		rc = add_labs(&p, e);
+		rc = add_labs(&p, jobs, e);
 	locked_folder_close(&scratch);
 	munmap(p.faults, TESTS_MAX * sizeof *p.faults);
 	buf_done(&p.cards);
+	buf_done(&index);
 	free(home);
 	return rc;
 }

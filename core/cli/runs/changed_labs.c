@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "cmd.h"
 #include "files.h"
 #include "language.h"
 #include "locked_folder.h"
@@ -25,6 +24,7 @@ static json_t *hash_starters(const struct language *language, const struct lab *
 	struct locked_folder scratch = { 0 };
 	char *home = dlab_home(e);
 	int rc = home ? locked_folder_open(&scratch, scratch_folder(), e) : -1;
+	locked_folder_remove_on_exit(&scratch);
 	for (int challenge = 0; challenge <= 1 && rc >= 0; challenge++) {
 		char *folder = xasprintf("%s/%d", scratch.path, challenge);
 		rc = starter_make(home, language, lab, challenge, folder, e);
@@ -65,28 +65,47 @@ int lab_is_changed(const struct workspace *w, const struct lab *lab, struct err 
 
 struct retest {
 	const struct workspace *workspace;
+	const struct cmd_words *named;
 	FILE *log;    /* for people */
 	FILE *suites; /* of the JUnit report */
 	json_t *labs; /* owned; of the JSON report */
 };
 
+static bool is_named(const struct retest *r, const struct lab *lab)
+{
+	for (int i = 0; i < r->named->n; i++)
+		if (catalogue_lab(r->named->word[i]) == lab)
+			return true;
+	return false;
+}
+
+/* Whether the test, or any of the lab's if it is NULL, has passed since the last `dlab reset`. */
+static bool has_passed(const struct retest *r, const struct lab *lab, const struct test *only)
+{
+	struct arena arena;
+	struct err ignored;
+	struct progress *progress = progress_look(r->workspace->state, &ignored);
+	struct progress_row row;
+	bool passed = false;
+	arena_init(&arena);
+	for (const struct test *t = NULL; progress && (t = catalogue_next_test(lab, t));)
+		if ((!only || t == only) && progress_find(progress, lab->id, t->id, &arena, &row, &ignored) == 1)
+			passed |= row.first_pass_s && !row.restarted;
+	arena_done(&arena);
+	progress_close(progress);
+	return passed;
+}
+
 /* NULL if the node only lacks what this test asks for. */
 static const char *why_broken(const struct retest *r, const struct lab *lab, const struct test_report *t)
 {
-	if (!t->worst || (t->worst->result.verdict != VERDICT_FAIL && !t->worst->result.start_failed))
+	if (!t->worst)
 		return NULL;
 	if (t->worst->result.start_failed)
 		return "the node does not start";
-	struct arena arena;
-	struct err ignored;
-	struct progress_row row = { .first_pass_s = 0 };
-	struct progress *progress = progress_look(r->workspace->state, &ignored);
-	arena_init(&arena);
-	if (progress)
-		progress_find(progress, lab->id, t->test->id, &arena, &row, &ignored);
-	arena_done(&arena);
-	progress_close(progress);
-	return row.first_pass_s && !row.restarted ? "it fails a test that it has passed before" : NULL;
+	if (t->worst->result.verdict == VERDICT_FAIL && has_passed(r, lab, t->test))
+		return "it fails a test that it has passed before";
+	return is_named(r, lab) ? "it must pass every test" : NULL;
 }
 
 static int add_lab(struct retest *r, const struct lab_report *report, const char *status, const char *reason)
@@ -113,6 +132,9 @@ static int add_tested_lab(void *ctx, struct lab_report *report)
 	report->is_unfinished = !broken && passed < report->n;
 	int status = add_lab(r, report, broken ? "failed" : report->is_unfinished ? "unfinished" : "passed", reason);
 	fprintf(r->log, "%s%zu of %zu tests passed\n", broken ? "; " : "", passed, report->n);
+	if (report->is_unfinished)
+		fprintf(r->log, "  Its failures are not counted. To count them, run `dlab test --changed %s`.\n",
+			report->lab->id);
 	const struct style style = style_of(r->log);
 	if (broken)
 		report_failure(r->log, &style, report, broken);
@@ -136,10 +158,11 @@ static int retest_all(struct retest *r, struct workspace *w, int jobs)
 	int status = EXIT_PASSED;
 	for (const struct lab *lab = NULL; status != EXIT_WORLD && (lab = roadmap_after(lab));) {
 		size_t reported = json_array_size(r->labs);
-		int is_changed = lab_has_servers(lab) ? 0 : lab_is_changed(w, lab, &e);
-		if (is_changed < 0)
+		bool is_expected = is_named(r, lab) || has_passed(r, lab, NULL);
+		int is_tested = is_expected || lab_has_servers(lab) ? is_expected : lab_is_changed(w, lab, &e);
+		if (is_tested < 0)
 			return cmd_world(&e);
-		int rc = is_changed ? test_quietly(w, &(struct quiet_test){ lab, jobs, .ctx = r, .use = add_tested_lab }) : 0;
+		int rc = is_tested ? test_quietly(w, &(struct quiet_test){ lab, jobs, .ctx = r, .use = add_tested_lab }) : 0;
 		if (rc != EXIT_PASSED && reported == json_array_size(r->labs))
 			add_untested_lab(r, lab);
 		if (rc != EXIT_PASSED)
@@ -160,13 +183,14 @@ static int write_report(const char *path, const char *text, struct err *e)
 	return output_file_close(&out, true, e);
 }
 
-int test_changed_labs(struct workspace *w, int jobs, const char *json_file, const char *junit_file)
+int test_changed_labs(struct workspace *w, const struct cmd_words *named, int jobs, const char *json_file,
+	const char *junit_file)
 {
 	struct err e = { "" };
 	char *xml = NULL;
 	size_t n = 0;
 	bool is_stdout_taken = (json_file && strcmp(json_file, "-") == 0) || (junit_file && strcmp(junit_file, "-") == 0);
-	struct retest r = { w, is_stdout_taken ? stderr : stdout, open_memstream(&xml, &n), json_array() };
+	struct retest r = { w, named, is_stdout_taken ? stderr : stdout, open_memstream(&xml, &n), json_array() };
 	if (!r.suites)
 		out_of_memory();
 	fputs(JUNIT_BEGIN, r.suites);

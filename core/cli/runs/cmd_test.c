@@ -947,9 +947,16 @@ static int run_changed(const struct options *o, const struct cmd_words *words, s
 {
 	if (o->for_one_lab)
 		return cmd_usage(&cmd_test, "--changed cannot be combined with --%s", o->for_one_lab);
-	if (words->n || words->after || !w->doc)
-		return cmd_usage(&cmd_test, "--changed needs a workspace, and takes no lab or command");
-	return test_changed_labs(w, (int)o->jobs, o->file[FORM_JSON], o->file[FORM_JUNIT]);
+	if (words->after || !w->doc)
+		return cmd_usage(&cmd_test, "--changed needs a workspace, and takes no command");
+	for (int i = 0; i < words->n; i++) {
+		const struct lab *lab = cmd_need_lab(&cmd_test, words->word[i]), *listed = roadmap_after(NULL);
+		while (listed && listed != lab)
+			listed = roadmap_after(listed);
+		if (!listed)
+			return lab ? cmd_usage(&cmd_test, "--changed takes only the labs that `dlab list` shows") : EXIT_USAGE;
+	}
+	return test_changed_labs(w, words, (int)o->jobs, o->file[FORM_JSON], o->file[FORM_JUNIT]);
 }
 
 static int run(int argc, char **argv)
@@ -1003,9 +1010,9 @@ static const struct cmd_option options[] = {
 	{ .name = "scenario", .value = "FILE", .choices = "@files",
 	  .help = "run this scenario instead of the lab's tests (see `dlab guide scenarios`); can be repeated" },
 	{ .name = "changed", OPTION_FLAG(struct options, changed),
-	  .help = "test every lab whose starter you have changed, as in a fresh clone or in CI. An unfinished lab is not a "
-		"failure. A lab fails if it does not build or start, or fails a test that it has passed before, according to "
-		".dlab/progress.db" },
+	  .help = "test every lab that you have begun. For CI, name the labs that must pass every test: --changed echo "
+		"raft. Any other lab fails only if it does not build or start, or fails a test that .dlab/progress.db records "
+		"as passed" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "sim proc docker",
 	  OPTION_TEXT(struct options, fabric),
 	  .help = "sim (virtual time, deterministic; default), proc (real time; default for the sockets lab without --box) "

@@ -96,11 +96,15 @@ json_t *lesson_rules_as_text(struct slice source)
 	return texts;
 }
 
+bool lesson_rule_is_assumption(const struct lesson_rule *rule)
+{
+	return slice_starts_with(rule->title, "Assumption") || slice_starts_with(rule->title, "Fault model");
+}
+
 bool lesson_rule_needs_test(const struct lesson_rule *rule)
 {
 	static const char untested[] = "Not tested";
-	return !slice_starts_with(rule->title, "Assumption") && !slice_starts_with(rule->title, "Fault model") &&
-		!memmem(rule->text.s, rule->text.n, untested, strlen(untested));
+	return !lesson_rule_is_assumption(rule) && !memmem(rule->text.s, rule->text.n, untested, strlen(untested));
 }
 
 void lesson_rules_add_to_verdict(json_t *verdict, const char *lab)
