@@ -125,15 +125,18 @@ bool short_answer_repeats(struct question_search *s, const struct question *earl
 	return earlier->setup && breaks(s, earlier->setup, earlier->commands, NULL);
 }
 
-static const char *commands_of(struct arena *a, const struct attack_steps *steps)
+/* When a player types the commands, a nanosecond passes before the first one and after each. */
+static const char *commands_of(struct arena *a, const struct attack_steps *steps, bool is_typed)
 {
+	const char *tick = is_typed ? "go 1ns\n" : "";
 	struct buf b = BUF_EMPTY;
+	buf_str(&b, tick);
 	for (const struct attack_step *x = steps->step; x < steps->step + steps->n; x++) {
 		if (x->pause_ns % NS_PER_MS)
 			buf_printf(&b, "go %.6fms\n", (double)x->pause_ns / NS_PER_MS);
 		else if (x->pause_ns)
 			buf_printf(&b, "go %lld\n", (long long)(x->pause_ns / NS_PER_MS));
-		buf_printf(&b, "%s%s\n", x->is_request && !x->waits ? "send " : "", x->command);
+		buf_printf(&b, "%s%s\n%s", x->is_request && !x->waits ? "send " : "", x->command, tick);
 	}
 	const char *commands = arena_printf(a, "%s", buf_cstr(&b));
 	buf_done(&b);
@@ -142,7 +145,7 @@ static const char *commands_of(struct arena *a, const struct attack_steps *steps
 
 static bool still_breaks(struct shrinker *x, const struct attack_steps *steps)
 {
-	return breaks(x->s, x->setup, commands_of(&x->s->quiz->arena, steps), NULL);
+	return breaks(x->s, x->setup, commands_of(&x->s->quiz->arena, steps, false), NULL);
 }
 
 /* --- fewer steps --- */
@@ -240,16 +243,23 @@ static bool has_fault_or_race(const struct attack_steps *steps)
 	return false;
 }
 
-/* The first words of the commands, in order: "transfer, kill, start, read". */
+/* "one answer has the request add, a crash (kill), the request read, and then a second of waiting." */
 static const char *hint_of(struct arena *a, const struct attack_steps *steps)
 {
-	const char *hint = "one answer has these steps:";
-	for (size_t i = 0; i < steps->n; i++) {
-		struct slice rest = slice_of(steps->step[i].command), word = line_take_word(&rest);
-		word = steps->step[i].is_request ? line_take_word(&rest) : word;
-		hint = arena_printf(a, "%s %.*s%s", hint, word.n < 24 ? (int)word.n : 24, word.s, i + 1 < steps->n ? "," : ".");
+#define X(id, name, takes, flags, undo, title, examples) { name, title " (" name ")" },
+	static const char *const titles[][2] = { FAULT_KINDS(X) };
+#undef X
+	const char *hint = "one answer has";
+	for (const struct attack_step *step = steps->step; step < steps->step + steps->n; step++) {
+		struct slice rest = slice_of(step->command), word = line_take_word(&rest);
+		word = step->is_request ? line_take_word(&rest) : word;
+		const char *phrase = arena_printf(a, "the %s %.*s", step->is_request ? "request" : "command",
+			word.n < 24 ? (int)word.n : 24, word.s);
+		for (size_t i = 0; i < ARRAY_LEN(titles) && !step->is_request; i++)
+			phrase = slice_is(word, titles[i][0]) ? titles[i][1] : phrase;
+		hint = arena_printf(a, "%s %s,", hint, phrase);
 	}
-	return hint;
+	return arena_printf(a, "%s and then a second of waiting.", hint);
 }
 
 static const char *setup_of(struct question_search *s, const struct question *q, const struct test *test, int nodes,
@@ -309,8 +319,8 @@ enum answer_outcome short_answer_find(struct question_search *s, struct question
 	simplify(&x);
 	if (!has_fault_or_race(&x.steps))
 		return ANSWER_NEEDS_NO_FAULT;
-	const char *commands = commands_of(a, &x.steps);
-	if (!wins(s, x.setup, commands) || !breaks(s, x.setup, commands, q))
+	const char *commands = commands_of(a, &x.steps, false), *typed = commands_of(a, &x.steps, true);
+	if (!wins(s, x.setup, commands) || !wins(s, x.setup, typed) || !breaks(s, x.setup, commands, q))
 		return ANSWER_NONE;
 	q->setup = x.setup;
 	q->commands = commands;

@@ -229,8 +229,8 @@ static void compare_with_twin(struct attack_result *r, const struct scenario *s,
 		conclude(r, ATTACK_UNDECIDED, "This attack does not count, because the run of %s could not be checked to "
 			"its end: %.*s.", name, QUOTE_MAX, interruption(twin));
 	else
-		conclude(r, ATTACK_WON, "Solved: %s breaks a safety rule, and %s survives the same commands.",
-			attack_flawed_name(s), name);
+		conclude(r, ATTACK_WON, "Solved: %s breaks \"%s\", and %s survives the same commands.",
+			attack_flawed_name(s), json_text(violation, "rule"), name);
 }
 
 int attack_judge(const struct scenario *s, const struct attack_node *flawed, const struct attack_node *twin,

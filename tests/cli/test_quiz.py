@@ -6,6 +6,7 @@ DLAB_SOAK=1 adds the reference of exactly-once in each language.
 import contextlib
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -192,8 +193,34 @@ class Quiz(Case):
             terminal.wait("add_ok")
             terminal.press(":n1 read\r")
             terminal.wait("Solved: ")
+            terminal.press(":save won.scenario\r")
+            terminal.wait("It runs your real node")
+            terminal.press("NPage")
+            terminal.wait("broke no rule")
+            terminal.press("r")
+            terminal.wait("Goal: ")
             terminal.press(":quit!\r")
-            terminal.wait("(?s)Solved.*status=0")
+            terminal.wait("(?s)Building two copies.*Solved.*status=0")
+        self.dlab("test --scenario won.scenario -j 1 -- python3 -S tally/node.py")
+        self.assertIn("add_ok", self.dlab("demo won.scenario --plain"))
+
+    def test_the_answer_on_the_screen_wins_when_it_is_typed(self):
+        for number in 1, 2:
+            with self.subTest(number), contextlib.closing(Terminal(self.folder / f"tmux{number}")) as terminal:
+                terminal.start(self.work, [DLAB, "quiz", "tally", "--question", number], 200, 30)
+                terminal.wait("Enter starts")
+                terminal.press("Enter")
+                terminal.wait("Goal: ")
+                terminal.press("h")
+                terminal.wait(r"Hint: .*(a crash \(kill\)|message duplication).*, and then a second of waiting")
+                terminal.press("h")
+                answer = re.findall("`(.*?)`", terminal.wait("A solution: .*`go 1000`").text)
+                terminal.press("r")
+                terminal.wait(r"(?s)0\.000 s.*PAUSED.*Goal: ")
+                terminal.press(*(f":{command}\r" for command in answer))
+                terminal.wait('Solved: the changed node breaks "linearizability')
+                terminal.press(":quit!\r")
+                terminal.wait("status=0")
 
     def test_ctrl_c_leaves_nothing_behind(self):
         shutil.rmtree(self.work / ".dlab")

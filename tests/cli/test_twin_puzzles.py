@@ -75,7 +75,7 @@ class Twins(Case):
 
     def test_outcomes(self):
         for twin, commands, status, outcome in [
-            ("real", ANSWER, 0, "the unchanged node survives"),
+            ("real", ANSWER, 0, 'breaks "uniqueness.*", and the unchanged node survives'),
             ("real", "n1 generate\nn1 generate\n", 1, "The changed node has broken no safety rule"),
             ("real", "", 1, "The changed node has broken no safety rule"),
             ("changed", ANSWER, 1, "You have found a real bug"),
@@ -127,6 +127,17 @@ class Twins(Case):
         self.write(twin="missing")
         self.assertRegex(self.attack(ANSWER, 3), "q.scenario:6: there is no folder missing")
 
+    def test_time_passes_only_when_the_player_asks(self):
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.folder, [DLAB, "demo", "q.scenario"], 80, 24)
+            terminal.wait("Time passes with :go")
+            terminal.press(":crash n2\r", ":go 250\r", ":pause n1\r", ":send n1 generate\r")
+            terminal.wait(r"(?s)0\.250 s.*PAUSED.*generate .*no reply")
+            terminal.press(":n1 generate\r")
+            terminal.wait(r"5\.250 s.*PAUSED")  # it has waited until its timeout
+            terminal.press(":n3 generat x=1\r")
+            terminal.wait("did you mean generate")
+
     def test_screen(self):
         self.need_sandbox()
         (self.folder / "escaped").unlink(missing_ok=True)
@@ -158,7 +169,7 @@ class Twins(Case):
             terminal.press("h")
             terminal.wait("after a restart")
             terminal.press("h")
-            terminal.wait("(?s)Press 6.*A solution: n1 generate; crash n1")
+            terminal.wait("(?s)Press 6.*A solution: `n1 generate`; `crash n1`")
             terminal.press(":quit!\r")
             terminal.wait("status=1")
         self.assertEqual(list(self.folder.glob("**/escaped")), [])

@@ -66,7 +66,7 @@ static int undo(void *ctx, struct err *e)
 
 static int rejoin(void *ctx, struct err *e)
 {
-	return control_return(&((struct app *)ctx)->control, e);
+	return puzzle_return(&((struct app *)ctx)->control, e);
 }
 
 /* What is live here is not lost for a stored run. */
@@ -111,7 +111,7 @@ static void demo_key(void *ctx, int step)
 		return;
 	if (!a->dash.narration.branch)
 		presenter_key(&a->presenter, step);
-	else if (rejoin(a, &e) != 0)
+	else if (control_return(&a->control, &e) != 0)
 		dash_say(&a->dash, true, "%s", e.text);
 }
 

@@ -125,8 +125,9 @@ void control_stop(struct live_control *c)
 	branch_done(&c->branch);
 	stop_serving(c);
 	command_free(c->command);
+	command_free(c->words);
 	free(c->cwd);
-	c->command = NULL;
+	c->command = c->words = NULL;
 	c->cwd = NULL;
 	own_code_free(c->dash->code);
 	c->dash->code = NULL;
@@ -165,6 +166,7 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 	d->live = d->follow = true;
 	d->live_sim = is_sim(words);
 	d->playing = !d->live_sim || serve_words;
+	c->words = live_add_words(NULL, words);
 	while (*words && strcmp(*words, "--") != 0)
 		words++;
 	c->command = cwd ? live_add_words(NULL, words) : NULL;
@@ -309,7 +311,12 @@ static int send_now(struct live_control *c, const char *line, struct err *e)
 	return 0;
 }
 
-/* A millisecond passes with each command: a later time shows that it has been carried out. */
+static void add_time(struct live_control *c, int64_t ns)
+{
+	(inject_has_exact_times(c->dash) ? live_time_exactly : live_time)(c->live, live_granted_ns(c->live) + ns);
+}
+
+/* A moment passes with each command: a later time shows that it has been carried out. */
 static int send_on_sim(struct live_control *c, const char *line, struct err *e)
 {
 	struct dash *d = c->dash;
@@ -321,7 +328,7 @@ static int send_on_sim(struct live_control *c, const char *line, struct err *e)
 	catch_up(c, COMMAND_LIMIT_MS);
 	if (send_now(c, line, e) != 0)
 		return -1;
-	live_time(c->live, live_granted_ns(c->live) + 1);
+	add_time(c, 1);
 	catch_up(c, COMMAND_LIMIT_MS);
 	dash_goto_present(d);
 	d->playing = (d->playing || in_branch(c)) && !puzzle_holds_time(c);
@@ -370,7 +377,7 @@ int control_advance(struct live_control *c, int64_t ns, struct err *e)
 	if (ns > ADVANCE_MAX_S * NS_PER_S)
 		return err_set(e, ":go takes at most %d s", ADVANCE_MAX_S);
 	catch_up(c, COMMAND_LIMIT_MS);
-	live_time(c->live, live_granted_ns(c->live) + ns);
+	add_time(c, ns);
 	catch_up(c, COMMAND_LIMIT_MS);
 	dash_goto_present(c->dash);
 	own_code_cancel_pause(c->dash);
@@ -452,7 +459,7 @@ static int save_and_report(struct live_control *c, const struct recording *r, co
 	struct buf replay = BUF_EMPTY;
 	dash_say(c->dash, false, "Saving %s...", path);
 	c->redraw(c->ctx);
-	int rc = source_save(c->dash->source, r, path, &replay, e);
+	int rc = source_save(c, r, path, &replay, e);
 	if (replay.n)
 		dash_say(c->dash, false, "saved the scenario %s. %s", path, buf_cstr(&replay));
 	else if (rc == 0)

@@ -23,6 +23,7 @@ struct live_control {
 	struct branch branch;
 	struct puzzle puzzle;
 	char **command, *cwd;          /* of a demo's nodes, for its forks; or NULL */
+	char **words;                  /* that control_start was given */
 	char **serve_words;            /* the options with which a fork goes on serving; NULL: the run is not served */
 	int64_t starting_since_ns;     /* 0 once the nodes are up */
 	int stores;                    /* run files so far */
@@ -59,6 +60,7 @@ bool repeat_tick(struct live_control *);
 
 /* --- source_save.c: saves the run that the dashboard shows as a scenario file --- */
 /* Of `demo`, only `lab`, `servers` and `script` are used. With `replay`, it appends the result of save_replay. */
-int source_save(struct source *, const struct recording *demo, const char *path, struct buf *replay, struct err *);
+int source_save(struct live_control *, const struct recording *demo, const char *path, struct buf *replay,
+	struct err *);
 
 #endif

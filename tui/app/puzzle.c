@@ -9,6 +9,7 @@
 #include "demo_cluster.h"
 #include "exit_status.h"
 #include "failure_screen.h"
+#include "injection.h"
 #include "live_control.h"
 #include "scenario_files.h"
 
@@ -17,6 +18,8 @@ enum { REPLAY_MOST_S = 10, AFTERMATH_MS = 1000, TURN_MS = 2000 };
 void puzzle_done(struct puzzle *z)
 {
 	scenario_free(z->replay);
+	command_free(z->words);
+	free(z->cwd);
 	*z = (struct puzzle){ 0 };
 }
 
@@ -55,7 +58,7 @@ static void ask_twin(struct live_control *c)
 /* --- the replay --- */
 
 /* The commands of the run on the screen, as a demo of one step. */
-static struct scenario *record_attack(const struct live_control *c, struct err *e)
+static struct scenario *record_attack(struct live_control *c, struct err *e)
 {
 	const struct scenario *puzzle = c->puzzle.scenario;
 	struct demo_script script;
@@ -64,7 +67,7 @@ static struct scenario *record_attack(const struct live_control *c, struct err *
 		.question = "", .note = "", .view = "", .messages = "", .cells = "", .timers = "" });
 	char *path = xasprintf("%s" SCENARIO_EXTENSION, source_path(c->dash->source));
 	source_reveal(c->dash->source, UINT64_MAX);
-	int rc = source_save(c->dash->source, &(struct recording){ .lab = puzzle->lab, .script = &script }, path, NULL, e);
+	int rc = source_save(c, &(struct recording){ .lab = puzzle->lab, .script = &script }, path, NULL, e);
 	struct scenario *attack = rc == 0 ? scenario_load(path, e) : NULL;
 	if (rc == 0)
 		unlink(path);
@@ -109,6 +112,21 @@ static int start_solution(struct live_control *c, struct err *e)
 	c->dash->listing = LISTING_STRIP;
 	c->dash->message[0] = '\0';
 	presenter_key(c->presenter, 1);
+	return 0;
+}
+
+int puzzle_return(struct live_control *c, struct err *e)
+{
+	struct puzzle *z = &c->puzzle;
+	if (z->stage != PUZZLE_SOLUTION && z->stage != PUZZLE_REPLAY)
+		return control_return(c, e);
+	if (control_start(c, z->words, z->cwd, e) != 0)
+		return -1;
+	c->dash->view = VIEW_CLUSTER;
+	presenter_begin(c->presenter, z->scenario, c->live);
+	scenario_free(z->replay);
+	z->replay = NULL;
+	z->stage = PUZZLE_SETUP;
 	return 0;
 }
 
@@ -230,15 +248,16 @@ static void hand_over(struct live_control *c)
 	}
 	c->dash->playing = false;
 	c->dash->follow = true;
-	c->dash->message[0] = '\0';
+	dash_say(c->dash, false, "%s", !inject_has_exact_times(c->dash) ? "" :
+		"Time passes with :go, Space or a request. `:send n1 ...` does not wait.");
 	c->dash->listing = c->puzzle.has_begun ? LISTING_STRIP : LISTING_OPEN;
 	c->puzzle.has_begun = true;
 }
 
 bool puzzle_holds_time(const struct live_control *c)
 {
-	return c->puzzle.stage == PUZZLE_ATTACK &&
-		dash_moment(c->dash)->manual == lanes_all_nodes(source_lanes(c->dash->source));
+	return inject_has_exact_times(c->dash) || (c->puzzle.stage == PUZZLE_ATTACK &&
+		dash_moment(c->dash)->manual == lanes_all_nodes(source_lanes(c->dash->source)));
 }
 
 /* The time that a player takes to think must not age messages beyond what the lesson allows. */
@@ -278,8 +297,8 @@ bool puzzle_tick(struct live_control *c)
 	const struct demo_run *r = &c->presenter->run;
 	if (z->scenario && r->demo != (z->replay ? z->replay : z->scenario))
 		puzzle_done(z);
-	if (!z->scenario && r->demo && r->demo->goal && c->dash->live_sim)
-		z->scenario = r->demo;
+	if (!z->scenario && r->demo && r->demo->goal && c->dash->live_sim && c->cwd)
+		*z = (struct puzzle){ r->demo, .words = live_add_words(NULL, c->words), .cwd = xstrdup(c->cwd) };
 	if (!z->scenario)
 		return false;
 	uint64_t before = hash_bytes(hash_bytes(0, z->say, strlen(z->say)), z->gate, strlen(z->gate));
@@ -295,7 +314,7 @@ bool puzzle_tick(struct live_control *c)
 	if (z->stage == PUZZLE_SOLUTION && !n->branch && (size_t)n->step == z->scenario->goal_step + 1)
 		caption_solution(c);
 	if (z->stage == PUZZLE_SOLUTION && is_over)
-		n->gate = "PgDn repeats this attack on correct nodes.";
+		n->gate = "PgDn repeats this attack on correct nodes. r lets you try again.";
 	if (z->stage == PUZZLE_ATTACK || z->stage == PUZZLE_SOLVED || (z->stage == PUZZLE_REPLAY && is_over)) {
 		n->say = z->say;
 		n->gate = z->gate;

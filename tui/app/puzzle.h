@@ -20,6 +20,7 @@ enum puzzle_stage { PUZZLE_SETUP, PUZZLE_ATTACK, PUZZLE_SOLVED, PUZZLE_SOLUTION,
 struct puzzle {
 	const struct scenario *scenario; /* borrowed */
 	struct scenario *replay;         /* owned; or NULL */
+	char **words, *cwd;              /* owned; with which its cluster was started */
 	enum puzzle_stage stage;
 	int64_t turn_end_ns;             /* where time last stopped to wait for the player */
 	bool has_begun, shows_hint, was_solved;
@@ -28,13 +29,15 @@ struct puzzle {
 	char say[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
 };
 
-/* In manual mode, time is paused between the commands of an attack. */
+/* In manual mode, or with exact times (injection.h), time is paused between the commands of an attack. */
 bool puzzle_holds_time(const struct live_control *);
 /* After presenter_tick. Notices when a puzzle begins or ends, and writes its captions. True if they have changed. */
 bool puzzle_tick(struct live_control *);
 /* The key for a demo's next step (by > 0), its previous step (by < 0) or a hint (0).
  * False if the demo should take it. */
 bool puzzle_key(struct live_control *, int by);
+/* The key for leaving a branch. Once the solution or the replay has begun, it starts the puzzle again. */
+int puzzle_return(struct live_control *, struct err *);
 /* The exit status: EXIT_FAILED if a puzzle with a twin has not been solved. */
 int puzzle_status(const struct puzzle *);
 /* Once the presenter has ended the demo. */

@@ -1,6 +1,9 @@
 #include "live_control.h"
 
+#include <stdlib.h>
+
 #include "node_settings.h"
+#include "quiz.h"
 #include "runfile.h"
 #include "save_replay.h"
 #include "serve_options.h"
@@ -14,10 +17,12 @@ static int save_events(struct source *s, struct recording *r, const char *path, 
 	return recording_save(r, slice_of(path), reached_ns > end_ns ? reached_ns : end_ns, e);
 }
 
-/* The file will name the run's command, so this applies the same trust rule as repeating the run. */
-static int save_run(struct source *s, struct store_run *run, const struct recording *demo, const char *path,
+/* The file will name the run's command, so this applies the same trust rule as repeating the run. A demo's command is
+ * known from its start, so it is not read from the run file. A quiz's attack is saved for the learner's real node. */
+static int save_run(struct live_control *c, struct store_run *run, const struct recording *demo, const char *path,
 	struct buf *replay, struct err *e)
 {
+	struct source *s = c->dash->source;
 	struct workspace w;
 	struct rerun start;
 	if (workspace_open(&w, e) != 0)
@@ -27,11 +32,17 @@ static int save_run(struct source *s, struct store_run *run, const struct record
 		workspace_close(&w);
 		return err_set(e, "this run is a test; inject a fault or use :fork, and then save the fork");
 	}
-	int rc = (is_test ? rerun_open : rerun_open_free)(&start, &w, source_path(s), run, NULL, e);
-	workspace_close(&w);
-	if (rc != 0)
+	char **own = c->cwd && c->presenter->run.demo && !is_test ? command_resolve(c->command + 1, c->cwd, e) : NULL;
+	bool is_quiz = own && getenv(QUIZ_RUNS_VARIABLE);
+	int rc = (is_test ? rerun_open : rerun_open_free)(&start, &w, source_path(s), run, own, e);
+	start.spec.cwd = own ? c->cwd : start.cwd;
+	command_free(own);
+	if (rc != 0) {
+		workspace_close(&w);
 		return -1;
-	struct recording r = { .lanes = source_lanes(s), .argv = start.argv, .cwd = start.cwd, .seed = start.spec.seed,
+	}
+	struct recording r = { .lanes = source_lanes(s), .seed = start.spec.seed,
+		.argv = is_quiz ? c->command + 1 : start.argv, .cwd = is_quiz ? w.root : start.spec.cwd,
 		.sockets = slice_is(store_meta_get(run, STORE_TEST), "sockets"), .test_run = is_test ? source_path(s) : NULL,
 		.config = node_settings_of_run(store_meta_get(run, STORE_OPTIONS)),
 		.disk = store_meta_get(run, STORE_DISK).s, .lab = demo->lab, .script = demo->script,
@@ -41,18 +52,22 @@ static int save_run(struct source *s, struct store_run *run, const struct record
 	if (is_test)
 		slice_int(store_meta_get(run, STORE_FORKED), &r.forked_ns);
 	rc = save_events(s, &r, path, e);
-	if (rc == 0 && replay)
+	if (rc == 0 && replay && is_quiz)
+		buf_str(replay, "It runs your real node, not the changed copy.");
+	else if (rc == 0 && replay)
 		save_replay(replay, path, &start.spec, json_get(source_live_report(s), "violation"));
 	if (rc == 0 && replay && store_meta_get(run, STORE_FORWARDED).s)
 		save_print_omissions(replay);
 	rerun_close(&start);
+	workspace_close(&w);
 	return rc;
 }
 
-int source_save(struct source *s, const struct recording *demo, const char *path, struct buf *replay, struct err *e)
+int source_save(struct live_control *c, const struct recording *demo, const char *path, struct buf *replay,
+	struct err *e)
 {
-	struct store_run *run = store_open(source_path(s), e);
-	int rc = run ? save_run(s, run, demo, path, replay, e) : -1;
+	struct store_run *run = store_open(source_path(c->dash->source), e);
+	int rc = run ? save_run(c, run, demo, path, replay, e) : -1;
 	store_close(run);
 	return rc;
 }

@@ -56,7 +56,8 @@ void demo_print_commands(struct buf *b, const struct scenario *s, size_t step)
 		const struct scenario_action *a = &s->actions[i];
 		if (a->kind == ACTION_EXPECT || ((a->kind == ACTION_GO || a->kind == ACTION_HOLD) && a->ns <= 1))
 			continue;
-		buf_printf(b, "%s%s", separator, a->text);
+		bool is_command = a->kind != ACTION_WAIT && a->kind != ACTION_HOLD;
+		buf_printf(b, is_command ? "%s`%s`" : "%s%s", separator, a->text);
 		separator = "; ";
 	}
 }

@@ -840,6 +840,10 @@ static void do_request(struct dash *d, const char *arg)
 		inject(d, arg); /* `send` would close the connection before the reply */
 		return;
 	}
+	if (*arg && inject_has_exact_times(d)) {
+		inject(d, arg);
+		return;
+	}
 	if (*arg) {
 		verb(d, "send", arg);
 		return;

@@ -25,6 +25,11 @@ bool inject_is_possible(struct dash *d)
 	return d->source && d->verbs.send && (d->live || (d->verbs.fork && is_on_sim(d) && !recorded_demo));
 }
 
+bool inject_has_exact_times(const struct dash *d)
+{
+	return dash_has_twin(d) && d->demo->line[SETTING_CLIENTS] && !d->demo->clients;
+}
+
 static const struct event *event_at(void *source, uint64_t seq)
 {
 	return source_at(source, seq);
@@ -47,10 +52,11 @@ struct run_state inject_state(struct dash *d)
 static void warn_of_unknown_request(struct dash *d, const char *line)
 {
 	struct run_state state = inject_state(d);
-	struct slice rest = slice_of(line);
-	if (!run_is_send(line_take_word(&rest)) || !state.lab || state.sockets)
+	struct slice rest = slice_of(line), first = line_take_word(&rest);
+	if (run_is_fault(first) || !rest.n || !state.lab || state.sockets)
 		return;
-	line_take_word(&rest);
+	if (run_is_send(first))
+		line_take_word(&rest);
 	struct slice word = line_take_word(&rest);
 	if (word.s[0] == '{' || call_asked(state.lab, word))
 		return;

@@ -130,6 +130,8 @@ static int attack(const struct quiz_request *request, const struct question *q, 
 	struct buf puzzle = BUF_EMPTY;
 	struct err e = { "" };
 	char *path = NULL;
+	fflush(stdout);
+	fputs("Building two copies of your node, one of them with the change...\n", stderr);
 	int rc = node_copy_of_question(&changed, request, q, &e);
 	if (rc == 0 && (rc = node_copy_of_question(&real, request, NULL, &e)) == 0) {
 		path = xasprintf("%s/question-%zu.scenario", changed.folder.path, number);
