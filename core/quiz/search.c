@@ -88,7 +88,7 @@ bool search_run(struct question_search *s, struct node_copy *copy, struct job *j
 	j->spec.is_trial = !j->store_path;
 	s->has_failed = node_copy_run(copy, j, s->err) != 0;
 	const struct result *r = &j->result;
-	int syntax = s->files.file->syntax;
+	enum syntax_id syntax = s->files.file->syntax;
 	s->spent += r->timed_out ? HANG_COST :
 		j->spec.test->nodes * costs[syntax].start_ms + (int64_t)r->events_n * costs[syntax].event_us / 1000;
 	return !is_stopped(s);

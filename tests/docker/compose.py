@@ -223,7 +223,9 @@ def check_record():
     for pattern in r"c\d+: GET /name", r"GET /name(?!.*c\d)", r"leader unicast +lost: cut", "leader was killed":
         assert re.search(pattern, rows), (pattern, rows)
     flow = dlab("open run.db --view flow --size 160x30 --still -")
-    assert re.search(r"a-\S+ame +bare +leader +setup +web-1 +web-2", flow), flow
+    headings = " ".join(line.partition("│")[2] for line in flow.splitlines()[2:5]).split()
+    assert {"bare", "leader", "setup", "web-1", "web-2"} <= set(headings), flow
+    assert any(re.fullmatch(r"a-\S+ame", heading) for heading in headings), flow
     assert re.search(r"setup +- finished|setup - fin", dlab("open run.db --view cluster --keys G --still -"))
     assert "docker kill dlab-" in dlab("replay run.db --all", env={"COLUMNS": "200"})
 
