@@ -106,7 +106,8 @@ printf '%s\n' 'course: 1' 'assignment: first' 'lab: echo' 'parts: answer' 'chall
 	'assignment: third' 'lab: echo' 'parts: line' > course/course.txt
 "$dlab" new student --lang c --course course > /dev/null || exit 2
 open_workspace 120 150 student
-step 'only the assigned parts' shows 'echo, part answer (1 of 2)'
+step 'parts are numbered as in the lesson' shows 'echo, part answer (1 of 3)'
+step 'only the assigned parts' hasnt 'Part 2' shown
 step 'the whole part is on the screen' shows 'In real systems'
 step 'without its steps' hasnt 'Fix the reply' shown
 keys a a; step 'or the answer to Break it' shows 'no hidden answer'

@@ -128,7 +128,12 @@ class Launcher(Case):
         for language, toolchain in TOOLCHAINS.items():
             with self.subTest(language):
                 self.assertEqual(self.built_for("--lang", language, language), toolchain)
-                self.dlab("new", language, "--lang", language)
+                if language == "java-flat":  # only existing workspaces have this layout
+                    (self.work / language).mkdir(exist_ok=True)
+                    (self.work / language / "dlab.json").write_text("{}")
+                    (self.work / language / "Main.java").touch()
+                else:
+                    self.dlab("new", language, "--lang", language)
                 self.assertEqual(self.built_for(language), toolchain)
                 self.assertEqual(self.built_for("--lang", "python", language), toolchain)
 

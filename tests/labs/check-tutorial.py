@@ -36,6 +36,7 @@ SETUP = {
     "gradebook.md": DOWNLOADS,
     "grading.md": DOWNLOADS,
     "maelstrom.md": "install tests/nodes/maelstrom/broadcast.py node",
+    "quiz.md": "dlab new new --lang c && mv new/* . && cp solutions/exactly-once/c/exactly-once.c exactly-once/",
     "sandbox.md": SOLVED_ECHO,
     "upgrading.md": "dlab new new && mv new/* .",
 }
