@@ -254,9 +254,12 @@ static void test_every_menu_item_works(void **state)
 			dash.menu.at = item;
 			assert_true(times_shown(dash.menu.item[item].label));
 			press("\n");
+			if (!*sent && strstr(dash.typed, "every TYPE")) /* the user replaces this placeholder */
+				press("\027vote");
 			if (!*sent)
 				press("\n");
-			assert_true(*sent && !dash.message_bad);
+			if (!*sent || dash.message_bad)
+				fail_msg("menu %d, item %d sent \"%s\": %s", menu, item, sent, dash.message);
 		}
 }
 

@@ -53,7 +53,8 @@ static void warn_of_unknown_request(struct dash *d, const char *line)
 {
 	struct run_state state = inject_state(d);
 	struct slice rest = slice_of(line), first = line_take_word(&rest);
-	if (run_is_fault(first) || !rest.n || !state.lab || state.sockets)
+	bool is_request = run_is_send(first) || lane_find(state.lanes, first) >= 0;
+	if (!is_request || !rest.n || !state.lab || state.sockets)
 		return;
 	if (run_is_send(first))
 		line_take_word(&rest);
