@@ -68,9 +68,9 @@ void line_changes_add_probes(struct buf *b, const struct line_changes *all, cons
 	char name[32];
 	snprintf(name, sizeof name, "dlab_probe_%x", (unsigned)hash_bytes(0, f->path, strlen(f->path)));
 	for (size_t at = 0, definition = definition_offset(f); at <= f->start[f->lines]; at++) {
-		for (const struct line_change *c = all->change + all->n; c-- > all->change;)
-			if (c->to == at && c->file == f)
-				buf_str(b, !c->is_statement ? "))" : f->syntax == SYNTAX_PYTHON ? "" : " }");
+		for (size_t i = all->n; i-- > 0;)
+			if (all->change[i].to == at && all->change[i].file == f)
+				buf_str(b, !all->change[i].is_statement ? "))" : f->syntax == SYNTAX_PYTHON ? "" : " }");
 		if (at == definition)
 			add_definition(b, f, name);
 		for (size_t i = 0; i < all->n; i++)
