@@ -114,5 +114,5 @@ keys a a; step 'or the answer to Break it' shows 'no hidden answer'
 edit 'echo "#error unfinished" >> "$1"'; step 'a build that fails' shows 'The tests could not run'
 step 'shows its errors' shows unfinished
 edit "cp $root/solutions/echo/c/echo.c \"\$1\""; step 'the assignment passes' shows 'Part "answer" of echo passed.'
-keys n; step 'and the next assignment follows' shows 'broadcast, part spread (1 of 1)'
+keys n; step 'and the next assignment follows' shows 'broadcast, part spread (1 of 4)'
 finish
