@@ -120,6 +120,34 @@ class Pictures(DashboardTest):
         self.wait("p_read_ok")
 
 
+class AfterADemo(DashboardTest):
+    SCRIPT = "scenario: 1\nlab: chat\ncaption: One.\nn1 say text=scripted\nexpect reply\ncaption: Two.\nexpect reply\n"
+
+    def test_the_class_joins_a_new_cluster(self):
+        (self.folder / "chat.scenario").write_text(self.SCRIPT)
+        self.terminal.start(self.folder, [DLAB, "demo", "chat.scenario", "--share", "--port", 0], width=80, height=24)
+        self.wait(" 1 of 2 ")
+        self.press("NPage")
+        self.wait("let the class join")
+        self.press("PPage")
+        self.wait(" 1 of 2 ")
+        self.press("NPage")  # back to the end, and no further
+        self.wait("let the class join")
+        self.press("NPage")
+        visitor = Visitor(self.address(), 1)
+        self.assertEqual(visitor.post("/n1/say", text="hello").status, 200)
+        self.assertEqual(visitor.post("/n1/read").body["texts"], ["hello"])
+        self.press("Enter")
+        self.assertNotIn("2 of 2", self.wait("hello").text)
+
+    def test_mistakes_on_the_command_line(self):
+        self.assertIn("dlab run LAB --share", self.dlab("demo cap --share --plain", status=2))
+        self.assertIn("takes an address", self.dlab("demo cap --public-url localhost:80", status=2))
+        (self.folder / "alone.scenario").write_text("scenario: 1\ncommand: cat\ncaption: One.\n")
+        self.terminal.start(self.folder, [DLAB, "demo", "alone.scenario", "--share"])
+        self.wait("(?s)needs the demo of a lab.*status=2")
+
+
 class Dashboard(DashboardTest):
     def setUp(self):
         super().setUp()

@@ -26,6 +26,7 @@
 enum { FRAME_MS = 34, WAITING_MS = 100 };
 
 struct app {
+	const struct app_spec *spec; /* borrowed */
 	struct dash dash;
 	struct terminal *term;
 	struct grid grid;
@@ -102,6 +103,18 @@ static int play_scene(void *ctx, const char *lab, struct err *e)
 	return rc;
 }
 
+/* The class gets a new cluster after the script, because its requests would change what the script shows. */
+static void share_after_demo(struct app *a)
+{
+	struct err e = { "" };
+	control_stop(&a->control);
+	presenter_end(&a->presenter);
+	a->dash.speed = 1;
+	a->dash.view = VIEW_CLUSTER;
+	if (control_start(&a->control, a->spec->shared, a->spec->cwd, &e) != 0)
+		dash_say(&a->dash, true, "%s", e.text);
+}
+
 /* A clicker has no other keys, so in a branch these return to the script. */
 static void demo_key(void *ctx, int step)
 {
@@ -109,7 +122,9 @@ static void demo_key(void *ctx, int step)
 	struct err e = { "" };
 	if (puzzle_key(&a->control, step))
 		return;
-	if (!a->dash.narration.branch)
+	if (step > 0 && a->presenter.ending && a->dash.narration.gate == a->presenter.ending)
+		share_after_demo(a);
+	else if (!a->dash.narration.branch)
 		presenter_key(&a->presenter, step);
 	else if (control_return(&a->control, &e) != 0)
 		dash_say(&a->dash, true, "%s", e.text);
@@ -359,7 +374,7 @@ static int wait_for_signals(struct err *e)
 
 static int show(const struct app_spec *spec, struct err *e)
 {
-	struct app a = { .signals = wait_for_signals(e) };
+	struct app a = { .spec = spec, .signals = wait_for_signals(e) };
 	if (a.signals < 0)
 		return -1;
 	dash_init(&a.dash, rows_ascii());
@@ -384,6 +399,8 @@ static int show(const struct app_spec *spec, struct err *e)
 	}
 	if (rc == 0 && spec->demo)
 		presenter_begin(&a.presenter, spec->demo, a.control.live);
+	if (spec->shared)
+		a.presenter.ending = "The end. Press PgDn to let the class join.";
 	if (rc == 0 && spec->recording)
 		rc = presenter_replay(&a.presenter, spec->recording, e);
 	if (rc == 0 && spec->lab)

@@ -16,6 +16,7 @@ struct app_spec {
 	char *const *live;     /* borrowed; arguments of `dlab run` for a live run; NULL: none */
 	const char *cwd;       /* borrowed; where the live run starts; NULL: here */
 	const struct scenario *demo; /* borrowed; what is shown with the live run; NULL: nothing */
+	char *const *shared;   /* borrowed; arguments of the shared run that follows the demo; NULL: none */
 	const char *recording; /* borrowed; the run file of a demo to play; NULL: none */
 	bool lesson;           /* begin at the current lesson, if this is a workspace */
 	const struct lab *lab; /* of that lesson; NULL: the current one */

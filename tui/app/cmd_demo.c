@@ -12,8 +12,11 @@
 #include "demo_session.h"
 #include "demo_transcript.h"
 #include "files.h"
+#include "live.h"
 #include "record.h"
 #include "scenario_files.h"
+#include "serve_options.h"
+#include "share_link.h"
 #include "text.h"
 #include "theme.h"
 
@@ -24,7 +27,9 @@ enum { NOTES_LOOK_MS = 200 };
 struct options {
 	const char *fabric;
 	int64_t seed; /* -1: the scenario's */
-	bool plain, notes, automatic, check;
+	bool plain, notes, automatic, check, share;
+	int64_t port;
+	const char *public_url; /* or NULL */
 	struct record_spec record;
 };
 
@@ -185,6 +190,20 @@ static void warn_of_bundled_node(const struct scenario *d, bool will_draw)
 		;
 }
 
+static int play_on_screen(const struct scenario *d, const struct demo_cluster *cluster, const struct options *o,
+	struct err *e)
+{
+	char *sharing[] = { xstrdup("--share"), xasprintf("--port=%d", (int)o->port),
+		o->public_url ? xasprintf("--public-url=%s", o->public_url) : NULL, NULL };
+	char **shared = live_add_words(live_add_words(NULL, sharing), cluster->words);
+	int rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster->words, .cwd = cluster->cwd, .demo = d,
+		.shared = o->share ? shared : NULL, .automatic = o->automatic }, e);
+	for (char **word = sharing; *word; word++)
+		free(*word);
+	command_free(shared);
+	return rc;
+}
+
 static int play(const struct scenario *d, const struct options *o, char *const *command)
 {
 	struct err e = { "" };
@@ -193,6 +212,8 @@ static int play(const struct scenario *d, const struct options *o, char *const *
 		return all_notes(d);
 	if (d->twin && (command || !is_sim(o)))
 		return cmd_usage(&cmd_demo, "this puzzle compares two runs on sim, so it takes no --fabric or command");
+	if (o->share && (!d->lab || d->sockets || d->goal || d->from))
+		return cmd_usage(&cmd_demo, "--share needs the demo of a lab, and no puzzle, socket servers or recorded run");
 	bool lacks_screen = o->check || o->plain || !app_can_draw();
 	int rc = demo_cluster_init(&cluster, d, o->fabric, (uint64_t)(o->seed < 0 ? d->seed : o->seed), command, &e);
 	if (rc == 0 && d->twin && lacks_screen && !o->record.file)
@@ -200,8 +221,7 @@ static int play(const struct scenario *d, const struct options *o, char *const *
 	else if (rc == 0 && (o->record.file || lacks_screen))
 		rc = play_without_screen(d, &cluster, o, &e);
 	else if (rc == 0)
-		rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster.words, .cwd = cluster.cwd, .demo = d,
-			.automatic = o->automatic }, &e);
+		rc = play_on_screen(d, &cluster, o, &e);
 	demo_cluster_done(&cluster);
 	return exit_status(rc, &e);
 }
@@ -219,7 +239,7 @@ static int play_recording(const char *path, const struct options *o)
 /* Whether the options ask for more than a recording has. `seed` is the recording's, or -1. */
 static bool needs_nodes(const struct options *o, const struct cmd_words *words, int64_t seed)
 {
-	return !is_sim(o) || o->check || o->notes || words->after || (o->seed >= 0 && o->seed != seed);
+	return !is_sim(o) || o->check || o->notes || o->share || words->after || (o->seed >= 0 && o->seed != seed);
 }
 
 static int play_bundled(const struct scenario *d, const struct options *o, const struct cmd_words *words)
@@ -238,7 +258,7 @@ static int play_bundled(const struct scenario *d, const struct options *o, const
 		fprintf(stderr, "dlab demo: %s, so this is a recording\n", why.text);
 	int rc = !recording ? play(d, o, words->after) : !needs_nodes(o, words, d->seed) ? play_recording(recording, o) :
 		cmd_world(&(struct err){ "this installation has no reference solutions, so demos play from recordings; "
-			"omit --seed, --fabric and --check, or give your own node after --" });
+			"omit --seed, --fabric, --share and --check, or give your own node after --" });
 	free(recording);
 	return rc;
 }
@@ -255,7 +275,7 @@ static int play_named(const struct demo_list *demos, const struct options *o, co
 			cmd_usage(&cmd_demo, "there is no demo \"%s\"; `dlab demo` lists them", name);
 	if (record_is_run_file(name))
 		return !needs_nodes(o, words, -1) ? play_recording(name, o) :
-			cmd_usage(&cmd_demo, "a recording takes no --seed, --fabric, --check, --notes or command");
+			cmd_usage(&cmd_demo, "a recording takes no --seed, --fabric, --check, --notes, --share or command");
 	struct scenario *own = scenario_load(name, &e);
 	if (own && own->warning)
 		fprintf(stderr, "warning: %s\n", own->warning);
@@ -276,12 +296,16 @@ static int check_options(const struct options *o)
 		return cmd_usage(&cmd_demo, "--%s needs --record with an SVG or text file", o->record.step ? "step" : "from");
 	if (o->check && (o->notes || o->plain))
 		return cmd_usage(&cmd_demo, "--check does not work with --plain or --notes");
+	if (o->share && (o->notes || o->plain || o->check || o->record.file || !app_can_draw()))
+		return cmd_usage(&cmd_demo, "--share needs the dashboard; without it, use `dlab run LAB --share`");
+	if (o->public_url && !share_is_valid_url(o->public_url))
+		return cmd_usage(&cmd_demo, "--public-url takes an address such as http://192.168.1.20:8400");
 	return 0;
 }
 
 static int run(int argc, char **argv)
 {
-	struct options o = { .fabric = "sim", .seed = -1, .record = { .w = 100, .h = 30 } };
+	struct options o = { .fabric = "sim", .seed = -1, .port = SERVE_DEFAULT_PORT, .record = { .w = 100, .h = 30 } };
 	struct cmd_words words;
 	struct demo_list demos;
 	int rc = cmd_parse(&cmd_demo, argc, argv, &words, take_option, &o);
@@ -322,6 +346,12 @@ static const struct cmd_option options[] = {
 	{ .name = "size", .value = "WxH", .help = "with --record: columns and rows (default 100x30)" },
 	{ .name = "notes", OPTION_FLAG(struct options, notes),
 	  .help = "show the speaker's notes for NAME, or for the demo running in another terminal" },
+	{ .name = "share", OPTION_FLAG(struct options, share),
+	  .help = "after the last step, let the class use the demo's nodes from their phones" },
+	{ .name = "port", .value = "N", OPTION_NUMBER(struct options, port, 0, UINT16_MAX),
+	  .help = "with --share: the port to listen on (default 8400; 0 picks a free one)" },
+	{ .name = "public-url", .value = "URL", OPTION_TEXT(struct options, public_url),
+	  .help = "with --share: the address to show, if visitors come through a tunnel or a container's port" },
 	THEME_OPTION,
 	{ 0 },
 };

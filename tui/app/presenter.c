@@ -23,6 +23,8 @@ static void narrate(struct presenter *p)
 	demo_show_step(d, &r->script, (size_t)r->step);
 	d->narration.steps = (int)r->demo->steps_n;
 	d->narration.gate = p->starting && r->demo->goal ? NULL : demo_gate(r); /* a goal invites commands */
+	if (r->phase == DEMO_OVER && p->ending)
+		d->narration.gate = p->ending;
 	if (r->phase != DEMO_SAYING || p->starting)
 		d->narration.keys = NULL;
 	if (new_step)

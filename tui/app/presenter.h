@@ -30,6 +30,7 @@ struct presenter {
 	struct demo_list bundled;  /* owned; to find a recorded puzzle's code */
 	bool starting;             /* the nodes have not started yet */
 	bool key_waits;            /* and the presenter has already asked for the first step */
+	const char *ending;        /* static; replaces DEMO_THE_END, or NULL */
 	struct slow_motion slow;   /* in real time */
 	struct departure left;     /* during a branch */
 	char what_if[DEMO_TEXT_MAX]; /* its caption */
