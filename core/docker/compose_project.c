@@ -10,6 +10,7 @@
 #include "docker_sweep.h"
 #include "file_list.h"
 #include "files.h"
+#include "node_names.h"
 #include "shaping.h"
 
 /* --- reading --- */
@@ -154,15 +155,6 @@ static int check_own_container(struct docker *d, struct err *e)
 
 /* --- nodes --- */
 
-/* A command would read it as a set of nodes, a client or one of dlab's own services. */
-static bool is_reserved(const char *name)
-{
-	struct lanes usual;
-	lanes_init(&usual, 1, 1);
-	int lane = lane_find(&usual, slice_of(name));
-	return word_in(name, "all nodes rest nobody") || (lane != LANE_UNKNOWN && !lane_is_node(&usual, lane));
-}
-
 static int add_node(struct compose_project *p, struct compose_node node, bool is_numbered, struct err *e)
 {
 	if (p->nodes == NODES_MAX)
@@ -190,7 +182,7 @@ static int add_nodes(struct compose_project *p, struct err *e)
 			return -1;
 		for (int replica = 1; replica <= replicas; replica++) {
 			const struct compose_node node = { .service = name, .definition = service, .replica = replica };
-			if (add_node(p, node, replicas > 1 || is_reserved(name), e) != 0)
+			if (add_node(p, node, replicas > 1 || node_name_is_reserved(name), e) != 0)
 				return -1;
 		}
 	}

@@ -40,6 +40,7 @@
 #include "move_texts.h"
 #include "packet_capture.h"
 #include "route.h"
+#include "server_node.h"
 #include "shaping.h"
 #include "slice_split.h"
 
@@ -1599,8 +1600,8 @@ static int docker_fabric_dial(struct fabric *f, int node, struct dialled *d)
 	}
 	if (f->services)
 		return compose_pods_dial(&f->pods, node, d);
-	int port = f->cluster.listen_port ? f->cluster.listen_port : f->pods.port;
-	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
+	int port = f->cluster.listen_port ? f->cluster.listen_port : server_node_listen_port(f->cluster.argv, node);
+	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)(port ? port : f->pods.port)) };
 	if (inet_pton(AF_INET, f->pods.address[node], &d->to.sin_addr) != 1)
 		return -1;
 	return dial_socket(&f->pods.dial);

@@ -561,7 +561,7 @@ static void intercepted_line(struct router *r, int64_t now, int node, int dst, c
 static bool may_send_as(const struct router *r, int node, struct slice name, int dst)
 {
 	const struct lanes *l = r->cluster->lanes;
-	return slice_eq(name, lane_slice(r, node)) ||
+	return slice_eq(name, lane_slice(r, node)) || lane_find(l, name) == node ||
 		(r->cluster->as_maelstrom && lane_find(l, name) >= 0 && !lane_is_service(l, dst));
 }
 

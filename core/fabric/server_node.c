@@ -8,7 +8,7 @@
 
 #define SERVER_FOLDERS "/usr/local/sbin:/usr/sbin:/sbin" /* SERVER_NODE adds them to PATH too */
 
-enum { LOG_SHOWN_BYTES = 800, START_MS = 30000 /* as in SERVER_NODE */, START_GRACE_MS = 10000 };
+enum { LOG_SHOWN_BYTES = 800, START_MS = 30000 /* as in SERVER_NODE */, START_GRACE_MS = 10000, ALL = -1 };
 
 bool is_server_node(char *const *argv)
 {
@@ -74,28 +74,42 @@ void server_node_print_packages(struct buf *b, char *const *argv)
 		buf_printf(b, " %s", package);
 }
 
-static int64_t option_number(char *const *argv, const char *name, int64_t otherwise)
+/* From the common options, or else from those of the node. */
+static int64_t option_number(char *const *argv, int node, const char *name, int64_t otherwise)
 {
 	int64_t n;
-	for (char *const *option = argv + 2; option[0] && option[1]; option += 2)
-		if (strcmp(option[0], name) == 0 && slice_int(slice_of(option[1]), &n) && n > 0 && n <= INT32_MAX)
+	int owner = ALL;
+	for (char *const *option = argv + 2; option[0] && option[1]; option += 2) {
+		owner += strcmp(option[0], "--node") == 0;
+		bool applies = (owner == ALL || owner == node) && strcmp(option[0], name) == 0;
+		if (applies && slice_int(slice_of(option[1]), &n) && n > 0 && n <= INT32_MAX)
 			return n;
+	}
 	return otherwise;
 }
 
 int64_t server_node_init_limit_ns(char *const *argv)
 {
-	return (option_number(argv, "--start-timeout", START_MS) + START_GRACE_MS) * NS_PER_MS;
+	return (option_number(argv, ALL, "--start-timeout", START_MS) + START_GRACE_MS) * NS_PER_MS;
 }
 
 int64_t server_node_run_limit_ns(char *const *argv)
 {
-	return is_server_node(argv) ? option_number(argv, "--run-timeout", 0) * NS_PER_MS : 0;
+	return is_server_node(argv) ? option_number(argv, ALL, "--run-timeout", 0) * NS_PER_MS : 0;
 }
 
-int server_node_listen_port(char *const *argv)
+int server_node_listen_port(char *const *argv, int node)
 {
-	return (int)option_number(argv, "--listen", 0);
+	return is_server_node(argv) ? (int)option_number(argv, node, "--listen", 0) : 0;
+}
+
+const char *server_node_names(struct arena *a, char *const *argv)
+{
+	const char *names = NULL;
+	for (int i = 2; is_server_node(argv) && argv[i] && argv[i + 1]; i += 2)
+		if (strcmp(argv[i], "--node") == 0)
+			names = names ? arena_printf(a, "%s,%s", names, argv[i + 1]) : argv[i + 1];
+	return names;
 }
 
 void server_node_explain_exit(struct err *e, const char *node, const char *how, const char *log)

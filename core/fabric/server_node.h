@@ -4,11 +4,13 @@
  * address on the faulty network. Its command describes it fully, so a run file can repeat it without the lab:
  *
  *   python3 SERVER_NODE [--needs PROGRAM=PACKAGE]... [--server COMMAND]... --client FILE
- *       [--start-timeout MS] [--run-timeout MS] [--listen PORT] */
+ *       [--start-timeout MS] [--run-timeout MS] [--listen PORT] [--node NAME [--server COMMAND]... [--listen PORT]]...
+ *
+ * The options after a --node are only for that node. */
 #ifndef DLAB_SERVER_NODE_H
 #define DLAB_SERVER_NODE_H
 
-#include "base.h"
+#include "arena.h"
 
 #define SERVER_NODE "/core/sdk/server/server_node.py" /* below dlab's home */
 /* The rule of a result without a verdict whose run file is kept for its logs. */
@@ -30,8 +32,10 @@ void server_node_print_packages(struct buf *, char *const *argv);
 int64_t server_node_init_limit_ns(char *const *argv);
 /* The real time that one run may take; 0 if the lab sets none, or if this is another kind of node. */
 int64_t server_node_run_limit_ns(char *const *argv);
-/* The port on which the lab's servers accept clients; 0 if the lab does not say. */
-int server_node_listen_port(char *const *argv);
+/* The port on which the node's servers accept clients; 0 if the lab does not say, or for another kind of node. */
+int server_node_listen_port(char *const *argv, int node);
+/* "web,db", in the arena; NULL if the nodes are numbered, or for another kind of node. */
+const char *server_node_names(struct arena *, char *const *argv);
 /* Sets the error of a run that has no verdict. `log` holds the node's last lines, or is NULL. */
 void server_node_explain_exit(struct err *, const char *node, const char *how, const char *log);
 

@@ -62,7 +62,8 @@ static int port_of(const struct fabric *f, int node)
 
 static struct net_address address_for_clients(const struct fabric *f, int node)
 {
-	struct net_address a = net_loopback((uint16_t)(f->cluster.listen_port ? f->cluster.listen_port : port_of(f, node)));
+	int port = f->cluster.listen_port ? f->cluster.listen_port : server_node_listen_port(f->cluster.argv, node);
+	struct net_address a = net_loopback((uint16_t)(port ? port : port_of(f, node)));
 	if (has_separate_hosts(f))
 		a.ip.s6_addr32[3] = htonl((uint32_t)(SUBNET_IP + FIRST_HOST + node));
 	return a;

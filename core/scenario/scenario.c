@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "node_names.h"
 #include "run_command.h"
 #include "scenario_parts.h"
 #include "scenario_syntax.h"
@@ -184,6 +185,19 @@ static int parse_puzzle_text(struct parser *p, struct slice key, struct slice va
 	return parse_step_text(p, SLICE("question"), slice_of(arena_printf(&s->arena, "Goal: %s", text)), e);
 }
 
+/* From the settings so far. */
+static int set_lanes(struct scenario *s, struct err *e)
+{
+	const char *names = node_names_of(s->lab);
+	if (s->line[SETTING_NODES] && node_names_check_size(names, s->nodes, e) != 0)
+		return -1;
+	node_names_init_lanes(&s->lanes, names, (int)s->nodes, (int)s->first);
+	s->nodes = s->lanes.nodes;
+	if (s->lab && strcmp(s->lab, "etcd") == 0)
+		lanes_use_etcd(&s->lanes);
+	return 0;
+}
+
 static int parse_key(struct parser *p, struct slice key, struct slice value, struct err *e)
 {
 	struct scenario *s = p->s;
@@ -193,11 +207,7 @@ static int parse_key(struct parser *p, struct slice key, struct slice value, str
 	if (setting >= 0) {
 		int rc = setting_parse(s, (enum scenario_setting)setting, value, e);
 		s->line[setting] = p->line;
-		if (rc == 0)
-			lanes_init(&s->lanes, (int)s->nodes, (int)s->first);
-		if (s->lab && strcmp(s->lab, "etcd") == 0)
-			lanes_use_etcd(&s->lanes);
-		return rc;
+		return rc == 0 ? set_lanes(s, e) : rc;
 	}
 	if (!is_step_key(key))
 		return err_set(e, "there is no key \"%.*s\"; `dlab guide scenarios` lists them", QUOTED(key));
@@ -281,7 +291,8 @@ static int parse_action(struct parser *p, struct slice line, struct scenario_act
 	}
 	a->kind = run_is_fault(word) ? ACTION_FAULT : run_is_send(word) ? ACTION_SEND : ACTION_REQUEST;
 	bool is_time_limit = slice_is(word, "timeout") && line.n && isdigit((unsigned char)line.s[0]);
-	if (is_time_limit || (a->kind != ACTION_FAULT && (setting_find(word) >= 0 || is_step_key(word))))
+	bool is_node = lane_is_node(&p->s->lanes, lane_find(&p->s->lanes, word)); /* it may be called "order" */
+	if (is_time_limit || (a->kind != ACTION_FAULT && !is_node && (setting_find(word) >= 0 || is_step_key(word))))
 		return err_set(e, "a colon is missing after \"%.*s\"", QUOTED(word));
 	if (slice_is(word, "load") && p->s->twin)
 		return err_set(e, "a puzzle with a twin does not allow load");

@@ -229,7 +229,7 @@ int recording_save(struct recording *r, struct slice file, int64_t end_ns, struc
 	int rc;
 	if (!advance_to(r, end_ns) && r->has_waited)
 		buf_str(&r->steps, "go 1ns\n"); /* a demo keeps the exact times only up to its last `go` */
-	if (r->lanes->has_own_names)
+	if (r->lanes->has_own_names && !r->servers)
 		rc = err_set(e, "a scenario cannot start a Compose project; pipe your commands into `dlab run` instead");
 	else if (!*path)
 		rc = err_set(e, "name the file, as in `save crash" SCENARIO_EXTENSION "`");

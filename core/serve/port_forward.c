@@ -252,11 +252,16 @@ void port_forward_add(struct port_forward *f, int listener, int node, const int 
 		forward_watch(f, ipv6, EPOLLIN, tag + 1);
 }
 
-static int open_node_ports(struct port_forward *f, int nodes, int first_port, struct err *e)
+static int open_node_ports(struct port_forward *f, lane_set nodes, int first_port, struct err *e)
 {
-	if (first_port + nodes - 1 > UINT16_MAX)
-		return err_set(e, "the last node would get port %d; choose a lower one with --port", first_port + nodes - 1);
-	for (int node = 0; node < nodes; node++) {
+	int last = NODES_MAX - 1;
+	while (last > 0 && !(nodes & lane_bit(last)))
+		last--;
+	if (first_port + last > UINT16_MAX)
+		return err_set(e, "the last node would get port %d; choose a lower one with --port", first_port + last);
+	for (int node = 0; node <= last; node++) {
+		if (!(nodes & lane_bit(node)))
+			continue;
 		int fd = listener_open_loopback(first_port ? first_port + node : 0, e);
 		if (fd < 0)
 			return -1;
@@ -277,7 +282,7 @@ struct port_forward *port_forward_new(struct err *e)
 	return f;
 }
 
-struct port_forward *port_forward_open(int nodes, int first_port, struct err *e)
+struct port_forward *port_forward_open(lane_set nodes, int first_port, struct err *e)
 {
 	struct port_forward *f = port_forward_new(e);
 	if (!f || open_node_ports(f, nodes, first_port, e) == 0)

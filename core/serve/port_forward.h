@@ -11,15 +11,15 @@
 
 struct port_forward;
 
-/* Listens on consecutive ports, or on any free ones if `first_port` is 0. NULL and an error if one is in use. */
-struct port_forward *port_forward_open(int nodes, int first_port, struct err *);
+/* Listens on `first_port` plus each node's lane, or on any free ports if it is 0. NULL and an error if one is in use. */
+struct port_forward *port_forward_open(lane_set nodes, int first_port, struct err *);
 /* Without any port yet, for port_forward_add. */
 struct port_forward *port_forward_new(struct err *);
 /* Takes over a listening socket. Its connections go to `*engine_port` on loopback, where the engine has published a
  * port of the node. That number is borrowed, and is read at each connection. */
 void port_forward_add(struct port_forward *, int listener, int node, const int *engine_port);
 void port_forward_close(struct port_forward *); /* NULL is harmless */
-/* The number of the index'th port. After port_forward_open, the index is the node. */
+/* The number of the index'th port, in the order in which they were opened. */
 int port_forward_port(const struct port_forward *, int index);
 /* Readable when a step has work to do. */
 int port_forward_fd(const struct port_forward *);

@@ -8,6 +8,7 @@
 
 #include "call_target.h"
 #include "calls.h"
+#include "compare.h"
 #include "libmicrohttpd.h"
 #include "registry.h"
 #include "rows.h"
@@ -33,6 +34,15 @@ static void mask_interrupt(int how)
 	sigprocmask(how, &set, NULL);
 }
 
+/* Where a lab declares its servers' ports, a node without one is left out. */
+static lane_set forwarded_nodes(const struct run_spec *spec)
+{
+	lane_set declared = 0;
+	for (int node = 0; !spec->listen_port && node < spec->test->nodes; node++)
+		declared |= server_node_listen_port(spec->argv, node) ? lane_bit(node) : 0;
+	return declared ? declared : lane_bit(spec->test->nodes) - 1;
+}
+
 int served_run_open(struct served_run *s, const struct serve_options *options, const struct run_spec *spec,
 	struct err *e)
 {
@@ -43,7 +53,7 @@ int served_run_open(struct served_run *s, const struct serve_options *options, c
 	if (spec->forwards_ports)
 		mask_interrupt(SIG_UNBLOCK);
 	int first_port = options->port ? (int)options->port + spec->first : 0;
-	if (spec->forwards_ports && !(s->ports = port_forward_open(spec->test->nodes, first_port, e)))
+	if (spec->forwards_ports && !(s->ports = port_forward_open(forwarded_nodes(spec), first_port, e)))
 		return -1;
 	if (spec->lab->kind == LAB_SOCKETS)
 		return 0;
@@ -188,11 +198,14 @@ static void announce_ports(struct served_run *s)
 {
 	struct buf list = BUF_EMPTY;
 	printf("Connect your own client to a node%s:\n", s->gateway ? "" : ", and press Ctrl-C to stop the cluster");
-	for (int node = 0; node < play_nodes(s->play); node++) {
+	int width = int_max(4, lanes_name_width(&s->play->lanes));
+	for (int node = 0, index = 0; node < play_nodes(s->play); node++) {
+		if (!(forwarded_nodes(s->play->spec) & lane_bit(node)))
+			continue;
 		const char *name = play_node_name(s->play, node);
-		int port = port_forward_port(s->ports, node);
-		printf("  %-4s localhost:%d\n", name, port);
-		buf_printf(&list, "%s%s on %s%d", node ? ", " : "", name, node ? "" : "localhost:", port);
+		int port = port_forward_port(s->ports, index++);
+		printf("  %-*s localhost:%d\n", width, name, port);
+		buf_printf(&list, "%s%s on %s%d", list.n ? ", " : "", name, list.n ? "" : "localhost:", port);
 	}
 	fflush(stdout);
 	json_object_set_new(s->status, "ports", json_string(buf_cstr(&list)));

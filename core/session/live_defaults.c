@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "catalogue.h"
+#include "compare.h"
 #include "live_workloads.h"
 #include "node_settings.h"
 
@@ -65,13 +66,22 @@ void live_defaults_add_of_test(json_t *config, const struct test *test)
 		add_missing(config, usual);
 }
 
+/* 1 without a lab. */
+static int smallest_test_size(const struct lab *lab)
+{
+	int least = lab ? NODES_MAX : 1;
+	for (const struct test *t = lab ? lab->tests : NULL; t && t->id; t++)
+		least = int_min(least, t->swarm.min_nodes ? t->swarm.min_nodes : t->nodes);
+	return least;
+}
+
 int live_required_nodes(const struct lab *lab, const json_t *config, int nodes)
 {
 	const struct live_setup *setup = live_setup_of(lab);
 	int64_t configured = setup->size_setting ? json_get_int(config, setup->size_setting, 0) : 0;
 	if (configured > nodes && configured <= NODES_MAX)
 		nodes = (int)configured;
-	return nodes > setup->min_nodes ? nodes : setup->min_nodes;
+	return int_max(nodes, int_max(setup->min_nodes, smallest_test_size(lab)));
 }
 
 int64_t live_required_latency_ms(const struct lab *lab)

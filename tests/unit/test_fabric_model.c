@@ -484,7 +484,7 @@ static void a_server_node_names_its_needs(void **state)
 		char **argv = server_command(programs[i]);
 		assert_int_equal(server_node_check_installed(argv, &e) == 0, i < 2);
 		assert_contains(e.text, "a-package", i >= 2);
-		assert_true(server_node_listen_port(argv) == 80 && server_node_run_limit_ns(argv) == 7 * NS_PER_MS);
+		assert_true(server_node_listen_port(argv, 0) == 80 && server_node_run_limit_ns(argv) == 7 * NS_PER_MS);
 	}
 }
 

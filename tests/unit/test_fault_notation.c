@@ -63,10 +63,10 @@ static int read_in_lab(const char *line, struct fault *out, struct err *e)
 	struct fault_clause c;
 	struct arena a;
 	arena_init(&a);
-	bool is_valid = schedule_append(&t, &a, slice_of(line), e) == 0 &&
+	bool is_valid = schedule_append(&t, NULL, &a, slice_of(line), e) == 0 &&
 		fault_clause_parse(&c, slice_of(t.day.weather), e) == 0;
 	int n = is_valid ? fault_clause_faults(&c, &roles, 1, out, e) : -1;
-	if (is_valid && !schedule_has_warning(&t, e))
+	if (is_valid && !schedule_has_warning(&t, NULL, e))
 		err_set(e, "%s", "");
 	arena_done(&a);
 	return n;

@@ -25,6 +25,7 @@
 #include "live_defaults.h"
 #include "live_workloads.h"
 #include "node_choice.h"
+#include "node_names.h"
 #include "node_settings.h"
 #include "reference.h"
 #include "report.h"
@@ -355,9 +356,9 @@ static void choose_forwarding(struct run_spec *spec, const struct options *o)
 	if (!o->serve.is_on)
 		return;
 	spec->listen_port = (int)o->listen_port;
-	if (!spec->listen_port && is_server_node(spec->argv))
-		spec->listen_port = server_node_listen_port(spec->argv);
 	spec->forwards_ports = spec->lab->kind == LAB_SOCKETS || spec->listen_port || o->sockets;
+	for (int node = 0; node < spec->test->nodes; node++)
+		spec->forwards_ports |= server_node_listen_port(spec->argv, node) != 0;
 }
 
 static int play_new(struct options *o, const struct live_defaults *usual, const struct workspace *w,
@@ -393,6 +394,10 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		followed = use_test_settings(o, w, catalogue_lab(named->id), usual, nodes);
 	if (!o->nodes && !(reference && o->as_demo && !o->test))
 		nodes = default_size(o, named, followed, nodes);
+	const char *names = servers ? node_names_of(named->id) : NULL;
+	if (o->nodes && node_names_check_size(names, o->nodes, &e) != 0)
+		return cmd_usage(&cmd_run, "-n: %s", e.text);
+	nodes = names ? node_names_count(names) : nodes;
 	if (reference && live_defaults_add(o->config, usual, nodes, &e) != 0)
 		return cmd_usage(&cmd_run, "--set: %s", e.text);
 	if (named && o->latency_ms < 0)
@@ -430,7 +435,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		struct run_spec spec = { .lab = lab, .test = &test, .fabric = fabric, .argv = command, .cwd = cwd,
 			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first, .options = settings, .box = o->box };
 		choose_forwarding(&spec, o);
-		if (!spec.listen_port && lacks_virtual_time(&spec, &e)) {
+		if (!spec.listen_port && !servers && lacks_virtual_time(&spec, &e)) {
 			spec.fabric = &fabric_proc;
 			free(announce_fallback(&e));
 		}

@@ -12,6 +12,7 @@
 #include "lab_folder.h"
 #include "lab_search.h"
 #include "lesson_rules.h"
+#include "node_names.h"
 #include "reference.h"
 #include "report.h"
 #include "scratch.h"
@@ -319,7 +320,7 @@ static int check_copy(struct check *c, const struct lab *original)
 		return cmd_usage(&cmd_check_lab, "%s", e.text);
 	printf("Checking %s%s\n", c->lab->id, for_students ? ", with only the files that students get" : "");
 	for (const struct test *t = c->lab->tests; t->id; t++)
-		if (schedule_has_warning(t, &e))
+		if (schedule_has_warning(t, node_names_of(c->lab->id), &e))
 			printf("  note in the test %s, %s\n", t->id, e.text);
 	if (for_students)
 		check_lesson(c);

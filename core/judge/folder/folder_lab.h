@@ -5,7 +5,7 @@
 #include "live_check.h"
 
 enum { FOLDER_CALLS_MAX = 32, FOLDER_PARTS_MAX = 16, FOLDER_TESTS_MAX = 64, FOLDER_INCLUDES_MAX = 64 };
-enum { FOLDER_SERVER_LINES_MAX = 16, FOLDER_RULE_MAX = 9999 };
+enum { FOLDER_NODES_MAX = 25, FOLDER_SERVER_LINES_MAX = 128, FOLDER_RULE_MAX = 9999 };
 
 struct lab_section;
 struct named_workload;
@@ -27,8 +27,9 @@ struct folder_lab {
 	char **grader;       /* its command, ended by NULL; or NULL */
 	int64_t grader_ms;   /* the real time that the grader may take in one run */
 	const char *includes[FOLDER_INCLUDES_MAX + 1]; /* further paths that students get; ended by NULL */
-	/* The options of its server node (server_node.h): those lines, the client and two timeouts. */
-	char *server_words[2 * (FOLDER_SERVER_LINES_MAX + 4)];
+	const char *node_names; /* "web,db"; NULL if the nodes are numbered */
+	/* The options of its server node (server_node.h): those lines, each node's name and port, and the header's others. */
+	char *server_words[2 * (FOLDER_SERVER_LINES_MAX + 2 * FOLDER_NODES_MAX + 8)];
 	struct call calls[FOLDER_CALLS_MAX + 1];
 	struct folder_part parts[FOLDER_PARTS_MAX];
 	struct test tests[FOLDER_TESTS_MAX + 1];
@@ -53,7 +54,7 @@ const struct folder_part *folder_part_of(const struct play *);
 void folder_live_wire(struct folder_lab *);
 
 /* --- server_lab.c --- */
-/* Reads `server:`, `client:`, `needs:` and the timeouts. */
+/* Reads `server:`, `client:`, `needs:`, the timeouts, and the `node:` sections that follow the header. */
 int server_lab_read(struct folder_lab *, const struct lab_section *, struct err *);
 
 /* --- student_files.c --- */

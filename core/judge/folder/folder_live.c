@@ -8,6 +8,7 @@
 #include "model_bounds.h"
 #include "named_workloads.h"
 #include "query.h"
+#include "scene.h"
 
 #define SCHEDULED_FAULTS (FAULT_BIT(FAULT_CUT) | FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_DUPLICATE) | \
 	FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE))
@@ -97,12 +98,14 @@ static void ask_grader(struct play *p)
 
 static const char *find_untested_target(struct play *p)
 {
+	lane_set untested = lanes_all_nodes(play_lanes(p));
 	for (const struct test *t = folder_lab_of(play_lab(p))->tests; t->id; t++)
-		if (t->day.node != 0 && checks_the_same((const struct folder_part *)(const void *)t->part, folder_part_of(p)))
-			return NULL;
+		if (checks_the_same((const struct folder_part *)(const void *)t->part, folder_part_of(p)))
+			untested &= t->day.node < 0 ? 0 : ~lane_bit(t->day.node);
 	FOR_OPS(op, p, NULL)
-		if (op_counts(op) && op->node != 0 && op->status != OP_FAILED)
-			return play_text(p, "the lab's tests send these requests only to %s", play_node_name(p, 0));
+		if (op_counts(op) && (op->node < 0 ? untested : untested & lane_bit(op->node)) && op->status != OP_FAILED)
+			return play_text(p, "the lab's tests send these requests only to %s",
+				say_nodes(p, lanes_all_nodes(play_lanes(p)) & ~untested));
 	return NULL;
 }
 
@@ -111,7 +114,8 @@ static void add_assumptions(struct live_check *check, const struct folder_lab *f
 {
 	unsigned assumes = SCHEDULED_FAULTS | ASSUMES_NO_MANUAL_TIMERS | ASSUMES_CLOCKS;
 	for (const struct test *t = f->tests; t->id; t++) {
-		check->tolerates |= schedule_fault_kinds(t) | (t->disk & POWER_LOSS ? FAULT_BIT(FAULT_POWERLOSS) : 0);
+		check->tolerates |= schedule_fault_kinds(t, f->node_names);
+		check->tolerates |= t->disk & POWER_LOSS ? FAULT_BIT(FAULT_POWERLOSS) : 0;
 		assumes &= t->storms ? ~SCHEDULED_FAULTS : ~0u;
 	}
 	check->assumes |= assumes & ~check->tolerates;

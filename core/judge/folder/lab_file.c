@@ -128,7 +128,7 @@ static int read_request(struct folder_lab *f, const struct lab_section *s, struc
 		if (request_row_add_error(&row, &f->arena, entry->value, e) != 0)
 			return lab_locate(s, entry, e);
 	}
-	if (request_meaning_read(&row, s, e) != 0)
+	if (request_meaning_read(&row, f, s, e) != 0)
 		return -1;
 	return add_call(f, &row, e) == 0 ? 0 : lab_locate(s, s->head, e);
 }
@@ -286,7 +286,7 @@ static int read_test(struct folder_lab *f, const struct lab_section *s, struct e
 	for (size_t i = 0; i < f->tests_n; i++)
 		if (strcmp(f->tests[i].id, t->id) == 0)
 			return lab_error(s, s->head, e, "there is already a test %s", t->id);
-	if (lab_test_settings_read(t, &f->arena, s, f->server_words_n > 0, e) != 0)
+	if (lab_test_settings_read(t, f, s, e) != 0)
 		return -1;
 	t->part = &f->parts[f->parts_n - 1].part;
 	f->tests_n++;

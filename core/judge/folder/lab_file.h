@@ -4,8 +4,10 @@
 
 #include "lab.h"
 
+struct folder_lab;
+
 /* --- lab_sections.c: lab.txt as sections of `key: value` lines, before the values are interpreted --- */
-enum lab_section_kind { SECTION_LAB, SECTION_REQUEST, SECTION_PART, SECTION_TEST };
+enum lab_section_kind { SECTION_LAB, SECTION_NODE, SECTION_REQUEST, SECTION_PART, SECTION_TEST };
 
 struct lab_entry {
 	const char *key;
@@ -44,24 +46,24 @@ bool lab_list_next(struct slice *list, struct slice *word);
 
 /* --- lab_test_settings.c: a `test:` section of lab.txt as a struct test --- */
 /* Sets everything but the test's id, title and part. The id is set already, because `storm` has other defaults. */
-int lab_test_settings_read(struct test *, struct arena *, const struct lab_section *, bool has_servers, struct err *);
+int lab_test_settings_read(struct test *, struct folder_lab *, const struct lab_section *, struct err *);
 
 /* --- schedule_syntax.c: checks the fault schedule of a test in lab.txt, which weather.h reads only when the test
- * runs --- */
+ * runs. `names` are the nodes' own (node_names.h), or NULL --- */
 
 /* Appends the clauses to the test's schedule, and gives the test the disks that they need.
  * The test's cluster size is set. The error does not name the line. */
-int schedule_append(struct test *, struct arena *, struct slice text, struct err *);
+int schedule_append(struct test *, const char *names, struct arena *, struct slice text, struct err *);
 /* True if a clause can affect nothing, but is accepted because earlier releases did. The error describes the first. */
-bool schedule_has_warning(const struct test *, struct err *);
+bool schedule_has_warning(const struct test *, const char *names, struct err *);
 /* The kinds of faults (FAULT_BIT) that the test's schedule names. */
-unsigned schedule_fault_kinds(const struct test *);
+unsigned schedule_fault_kinds(const struct test *, const char *names);
 
 /* --- request_meaning.c: the lines of lab.txt that say what a request means: effect, visitors, node and
  * not-leader --- */
 
 /* Completes a row whose request and errors have been read. The row borrows from the section. Errors name the line. */
-int request_meaning_read(struct call *, const struct lab_section *, struct err *);
+int request_meaning_read(struct call *, struct folder_lab *, const struct lab_section *, struct err *);
 
 /* --- request_table.c: the rows of a lab's request table as lab.txt writes them, and requests checked against the
  * table. Errors do not name the line: the caller adds it --- */

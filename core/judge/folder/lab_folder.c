@@ -5,6 +5,7 @@
 #include "encoding.h"
 #include "files.h"
 #include "folder_lab.h"
+#include "node_names.h"
 #include "registry.h"
 #include "workspace.h"
 
@@ -57,8 +58,12 @@ const struct lab *lab_folder_load(const char *folder, struct err *e)
 {
 	const struct lab *loaded = find_loaded(folder);
 	struct lab *lab = loaded ? NULL : lab_folder_read(folder, e);
-	if (!lab || registry_add(lab, folder_lab_of(lab)->folder, e) == 0)
-		return lab ? lab : loaded;
+	if (!lab)
+		return loaded;
+	if (registry_add(lab, folder_lab_of(lab)->folder, e) == 0) {
+		node_names_declare(lab->id, folder_lab_of(lab)->node_names);
+		return lab;
+	}
 	err_wrap(e, "%s/" LAB_FILE, path_from_here(folder));
 	lab_folder_free(lab);
 	return NULL;

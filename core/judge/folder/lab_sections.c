@@ -8,12 +8,15 @@
 #define WORKLOAD_KEYS "nodes clients target requests duration rate answered timeout config faults malformed disk " \
 	"skew drift messages"
 
+#define NODES_COME_FIRST "put each `node:` section before the first `request:` or `part:`"
+
 static const struct {
 	const char *opener;
 	const char *keys;
 } kinds[] = {
 	[SECTION_LAB] = { "lab", "name title stage grader grader-timeout include server client needs "
 		"start-timeout run-timeout listen" },
+	[SECTION_NODE] = { "node", "server listen" },
 	[SECTION_REQUEST] = { "request", "about error effect visitors node not-leader" },
 	[SECTION_PART] = { "part", "title workload checker live isolation last settle rule " WORKLOAD_KEYS },
 	[SECTION_TEST] = { "test", "title points storm runs without " WORKLOAD_KEYS },
@@ -150,6 +153,8 @@ static int open_section(struct reader *r, enum lab_section_kind kind, struct lab
 		return err_set(e, "`lab:` is already on line %d; a file describes one lab", r->first->head->line);
 	if (kind == SECTION_TEST && !r->part)
 		return err_set(e, "a test belongs to the part above it, so put a line such as `part: basic` first");
+	if (kind == SECTION_NODE && r->last->kind > SECTION_NODE)
+		return err_set(e, NODES_COME_FIRST "; `target:` says which node gets a test's requests");
 	struct lab_section *s = arena_zero(r->arena, sizeof *s);
 	*s = (struct lab_section){ .kind = kind, .path = r->path, .head = head };
 	s->part = kind == SECTION_TEST ? r->part : NULL;
@@ -163,6 +168,8 @@ static int open_section(struct reader *r, enum lab_section_kind kind, struct lab
 static int refuse_key(const struct reader *r, const char *key, struct err *e)
 {
 	const char *opener = kinds[r->last->kind].opener;
+	if (lists(kinds[SECTION_NODE].keys, key) && find(r->last->head, "node"))
+		return err_set(e, NODES_COME_FIRST);
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
 		if (lists(kinds[i].keys, key))
 			return err_set(e, "`%s:` belongs under `%s:`, but this line is under the `%s:` of line %d", key,
@@ -174,10 +181,11 @@ static int add_entry(struct reader *r, struct lab_entry *entry, struct err *e)
 {
 	if (!r->first && strcmp(entry->key, "lab") != 0)
 		return err_set(e, "the file must begin with `lab: 1`");
-	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
+	bool is_own_key = r->last && lists(kinds[r->last->kind].keys, entry->key); /* as `node:` is under a request */
+	for (size_t i = 0; !is_own_key && i < ARRAY_LEN(kinds); i++)
 		if (strcmp(entry->key, kinds[i].opener) == 0)
 			return open_section(r, (enum lab_section_kind)i, entry, e);
-	if (!lists(kinds[r->last->kind].keys, entry->key))
+	if (!is_own_key)
 		return refuse_key(r, entry->key, e);
 	const struct lab_entry *earlier = lists(repeatable, entry->key) ? NULL : find(r->last->head, entry->key);
 	if (earlier)

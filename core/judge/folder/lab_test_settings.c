@@ -1,11 +1,13 @@
 #include "lab_file.h"
 
+#include "folder_lab.h"
+#include "node_names.h"
 #include "scenario_syntax.h"
 
 enum {
 	USUAL_NODES = 3, USUAL_CLIENTS = 4, USUAL_RATE = 40, STORM_MS = 1500,
 	SERVER_STORMS = 10, SERVER_STORM_MS = 10000, SERVER_STORM_TIMEOUT_MS = 2000,
-	CLUSTER_MAX = 25, CROWD_MAX = 100, REQUESTS_MAX = 100000, RATE_MAX = 10000, RUNS_MAX = 100000, TIME_MAX_MS = 60000,
+	CLUSTER_MAX = FOLDER_NODES_MAX, CROWD_MAX = 100, REQUESTS_MAX = 100000, RATE_MAX = 10000, RUNS_MAX = 100000, TIME_MAX_MS = 60000,
 };
 
 static bool is_storm(const struct test *t)
@@ -32,10 +34,10 @@ static int read_kind(struct test *t, const struct lab_section *s, bool has_serve
 }
 
 /* "3", or in a storm "3 to 5". Half of a storm's seeds use the middle of the range. */
-static int read_nodes(struct test *t, const struct lab_section *s, struct err *e)
+static int read_nodes(struct test *t, const char *names, const struct lab_section *s, struct err *e)
 {
 	const struct lab_entry *entry = lab_section_get(s, "nodes");
-	int64_t least = USUAL_NODES, most = USUAL_NODES;
+	int64_t least = names ? node_names_count(names) : USUAL_NODES, most = least;
 	const char *to = entry ? strstr(entry->value.s, " to ") : NULL;
 	if (to && !is_storm(t))
 		return lab_error(s, entry, e, "only `test: storm` takes a range of cluster sizes");
@@ -46,20 +48,31 @@ static int read_nodes(struct test *t, const struct lab_section *s, struct err *e
 	else if (!slice_int((struct slice){ entry->value.s, (size_t)(to - entry->value.s) }, &least) ||
 		!slice_int(slice_of(to + strlen(" to ")), &most) || least < 1 || most < least || most > CLUSTER_MAX)
 		return lab_error(s, entry, e, "expected a range within 1 to %d, as in `nodes: 3 to 5`", CLUSTER_MAX);
+	if (node_names_check_size(names, least, e) != 0 || node_names_check_size(names, most, e) != 0)
+		return lab_locate(s, entry, e);
 	t->nodes = (int)(least + most) / 2;
 	t->swarm.min_nodes = (int)least;
 	t->swarm.max_nodes = (int)most;
 	return 0;
 }
 
+/* `lanes` are those of the test's smallest cluster. */
+static int read_target(struct test *t, const struct lanes *lanes, const struct lab_section *s, struct err *e)
+{
+	const struct lab_entry *entry = lab_section_get(s, "target");
+	if (!entry || slice_is(entry->value, "any") || slice_is(entry->value, "own")) {
+		t->day.node = entry && slice_is(entry->value, "own") ? OWN_NODE : ANY_NODE;
+		return 0;
+	}
+	t->day.node = lane_find(lanes, entry->value);
+	return lane_is_node(lanes, t->day.node) ? 0 : lab_error(s, entry, e,
+		"`target:` takes any, own or a node (%s), not \"%.*s\"", lanes_node_list(lanes).s, QUOTED(entry->value));
+}
+
 static int read_clients(struct test *t, const struct lab_section *s, struct err *e)
 {
-	static const char *const targets[] = { "any", "own", "n1", NULL };
-	static const int nodes[] = { ANY_NODE, OWN_NODE, 0 };
 	int64_t clients = USUAL_CLIENTS, rate = 0;
-	int target = 0;
 	if (lab_section_number(s, "clients", 1, CROWD_MAX, &clients, e) != 0 ||
-		lab_section_choice(s, "target", targets, &target, e) != 0 ||
 		lab_section_number(s, "requests", 1, REQUESTS_MAX, &t->day.count, e) != 0 ||
 		lab_section_duration(s, "duration", TIME_MAX_MS, &t->day.ms, e) != 0 ||
 		lab_section_number(s, "rate", 1, RATE_MAX, &rate, e) != 0 ||
@@ -68,7 +81,6 @@ static int read_clients(struct test *t, const struct lab_section *s, struct err 
 	if (is_storm(t) && !t->day.ms)
 		t->day.ms = STORM_MS;
 	t->day.clients = (int)clients;
-	t->day.node = nodes[target];
 	t->day.rate = (double)(rate ? rate : t->day.ms ? USUAL_RATE : 0);
 	if (rate && !t->day.ms && t->day.count / rate > TIME_MAX_MS / 1000)
 		return lab_error(s, lab_section_get(s, "requests"), e, "at this rate, these requests take more than %d s",
@@ -117,7 +129,7 @@ static int read_storm(struct test *t, struct arena *a, const struct lab_section 
 	return 0;
 }
 
-static int read_faults(struct test *t, struct arena *a, const struct lab_section *s, struct err *e)
+static int read_faults(struct test *t, struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
 	static const char *const disks[] = { "reliable", "power-loss", NULL }, *const flags[] = { "no", "yes", NULL };
 	int disk = 0, malformed = 0;
@@ -131,7 +143,7 @@ static int read_faults(struct test *t, struct arena *a, const struct lab_section
 	t->day.garbage = malformed;
 	t->clocks.drift_percent = (double)drift;
 	for (const struct lab_entry *entry = lab_section_get(s, "faults"); entry; entry = lab_entry_again(entry))
-		if (!slice_is(entry->value, "none") && schedule_append(t, a, entry->value, e) != 0)
+		if (!slice_is(entry->value, "none") && schedule_append(t, f->node_names, &f->arena, entry->value, e) != 0)
 			return lab_locate(s, entry, e);
 	return 0;
 }
@@ -164,13 +176,16 @@ static int read_config(struct test *t, struct arena *a, const struct lab_section
 	return 0;
 }
 
-int lab_test_settings_read(struct test *t, struct arena *a, const struct lab_section *s, bool has_servers,
-	struct err *e)
+int lab_test_settings_read(struct test *t, struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
-	if (read_kind(t, s, has_servers, e) != 0)
+	struct arena *a = &f->arena;
+	struct lanes lanes;
+	bool has_servers = f->server_words_n > 0;
+	if (read_kind(t, s, has_servers, e) != 0 || read_nodes(t, f->node_names, s, e) != 0)
 		return -1;
-	if (read_nodes(t, s, e) != 0 || read_clients(t, s, e) != 0 || read_storm(t, a, s, e) != 0 ||
-		read_faults(t, a, s, e) != 0 || read_demands(t, s, e) != 0 || read_config(t, a, s, e) != 0)
+	node_names_init_lanes(&lanes, f->node_names, t->swarm.min_nodes, 1);
+	if (read_target(t, &lanes, s, e) != 0 || read_clients(t, s, e) != 0 || read_storm(t, a, s, e) != 0 ||
+		read_faults(t, f, s, e) != 0 || read_demands(t, s, e) != 0 || read_config(t, a, s, e) != 0)
 		return -1;
 	if (has_servers && t->day.garbage)
 		return lab_error(s, s->head, e, "a test of servers cannot have malformed messages");

@@ -5,6 +5,9 @@
 #include "call_defaults.h"
 #include "call_target.h"
 #include "calls.h"
+#include "folder_lab.h"
+#include "node_names.h"
+#include "run_command.h"
 
 enum { NOT_LEADER_MAX = 32000 };
 
@@ -20,19 +23,33 @@ static int read_use(struct call *row, const struct lab_section *s, struct err *e
 	return 0;
 }
 
-static int read_node(struct call *row, const struct lab_section *s, struct err *e)
+/* Replaces a node's own name at the start with its number. */
+static const char *with_number(struct folder_lab *f, struct slice text)
+{
+	struct lanes lanes;
+	struct slice rest = text;
+	node_names_init_lanes(&lanes, f->node_names, 1, 1);
+	int node = lane_find(&lanes, line_take_word(&rest));
+	return f->node_names && lane_is_node(&lanes, node) ?
+		arena_printf(&f->arena, "n%d%s%.*s", node + 1, rest.n ? " " : "", SLICE_ARG(rest)) : text.s;
+}
+
+static int read_node(struct call *row, struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
 	const struct lab_entry *entry = lab_section_get(s, "node");
 	struct call_target target;
 	if (!entry)
 		return 0;
-	if (!call_target_parse(&target, entry->value))
+	row->to = with_number(f, entry->value);
+	bool is_valid = call_target_parse(&target, slice_of(row->to));
+	if (f->node_names && (!is_valid || target.first >= node_names_count(f->node_names)))
+		return lab_error(s, entry, e, "\"%.40s\" is not one of the lab's nodes (%s)", entry->value.s, f->node_names);
+	if (!is_valid)
 		return lab_error(s, entry, e, "`node:` takes any, all, n2, n2-n4, n2-, `NODES by FIELD`, `first of FIELD` or "
 			"`one of FIELD`, not \"%.40s\"", entry->value.s);
 	const char *type = target.rule == TARGET_BY_KEY ? "int" : "[text]";
 	if (*target.field && !slice_is(call_field_type(row, target.field), type))
 		return lab_error(s, entry, e, "this `node:` needs a request with the field `%s: %s`", target.field, type);
-	row->to = entry->value.s;
 	return 0;
 }
 
@@ -55,12 +72,12 @@ static bool declares_meaning(const struct lab_section *s)
 		lab_section_get(s, "not-leader");
 }
 
-int request_meaning_read(struct call *row, const struct lab_section *s, struct err *e)
+int request_meaning_read(struct call *row, struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
 	if (!declares_meaning(s))
 		return 0;
 	char *type = xasprintf("%.*s", SLICE_ARG(call_name(row->ask)));
 	*row = call_with_defaults(row, type);
 	free(type);
-	return read_use(row, s, e) == 0 && read_node(row, s, e) == 0 ? read_not_leader(row, s, e) : -1;
+	return read_use(row, s, e) == 0 && read_node(row, f, s, e) == 0 ? read_not_leader(row, s, e) : -1;
 }

@@ -1,10 +1,11 @@
 #include "lab_file.h"
 
 #include "fault_clause.h"
+#include "node_names.h"
 #include "scenario_syntax.h"
 
 /* 1: the error is only a warning. Adds the kind of its fault to `kinds`. */
-static int check_clause(struct test *t, struct slice text, unsigned *kinds, struct err *e)
+static int check_clause(struct test *t, const char *names, struct slice text, unsigned *kinds, struct err *e)
 {
 	int nodes = t->swarm.min_nodes ? t->swarm.min_nodes : t->nodes;
 	struct fault faults[RUN_FAULTS_MAX];
@@ -21,7 +22,7 @@ static int check_clause(struct test *t, struct slice text, unsigned *kinds, stru
 	*kinds |= c.cut >= 0 ? FAULT_BIT(FAULT_CUT) : 0;
 	if (c.cut >= 0)
 		return nodes < 2 ? err_set(e, "a partition needs at least 2 nodes") : 0;
-	lanes_init(&lanes, nodes, 1);
+	node_names_init_lanes(&lanes, names, nodes, 1);
 	struct roles roles = roles_before_run(&lanes, NULL);
 	if (fault_clause_faults(&c, &roles, nodes > 1, faults, e) < 0)
 		return -1;
@@ -36,35 +37,35 @@ static int check_clause(struct test *t, struct slice text, unsigned *kinds, stru
 	return fault_command_check_effect(&roles, c.fault, e);
 }
 
-int schedule_append(struct test *t, struct arena *a, struct slice text, struct err *e)
+int schedule_append(struct test *t, const char *names, struct arena *a, struct slice text, struct err *e)
 {
 	while (text.n) {
 		struct slice clause = fault_clause_take(&text);
 		const char *before = t->day.weather;
 		if (!clause.n)
 			continue;
-		if (check_clause(t, clause, &(unsigned){ 0 }, e) < 0)
+		if (check_clause(t, names, clause, &(unsigned){ 0 }, e) < 0)
 			return err_wrap(e, "in \"%.*s\"", QUOTED(clause));
 		t->day.weather = arena_printf(a, "%s%s%.*s", before ? before : "", before ? "; " : "", SLICE_ARG(clause));
 	}
 	return 0;
 }
 
-unsigned schedule_fault_kinds(const struct test *t)
+unsigned schedule_fault_kinds(const struct test *t, const char *names)
 {
 	struct test copy = *t;
 	unsigned kinds = 0;
 	for (struct slice rest = slice_of(t->day.weather ? t->day.weather : ""); rest.n;)
-		check_clause(&copy, fault_clause_take(&rest), &kinds, &(struct err){ "" });
+		check_clause(&copy, names, fault_clause_take(&rest), &kinds, &(struct err){ "" });
 	return kinds;
 }
 
-bool schedule_has_warning(const struct test *t, struct err *e)
+bool schedule_has_warning(const struct test *t, const char *names, struct err *e)
 {
 	struct test copy = *t;
 	for (struct slice rest = slice_of(t->day.weather ? t->day.weather : ""); rest.n;) {
 		struct slice clause = fault_clause_take(&rest);
-		if (check_clause(&copy, clause, &(unsigned){ 0 }, e) > 0) {
+		if (check_clause(&copy, names, clause, &(unsigned){ 0 }, e) > 0) {
 			err_wrap(e, "\"%.*s\" has no effect", QUOTED(clause));
 			return true;
 		}

@@ -3,8 +3,12 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "fault_command.h"
+#include "file_list.h"
 #include "folder_lab.h"
 #include "lab_file.h"
+#include "lab_folder.h"
+#include "node_names.h"
 #include "registry.h"
 #include "scenario_syntax.h"
 #include "server_node.h"
@@ -23,7 +27,7 @@ static void add_option(struct folder_lab *f, const char *name, const char *value
 
 static int add_line(struct folder_lab *f, const char *name, const char *value, struct err *e)
 {
-	if (f->server_words_n / 2 == FOLDER_SERVER_LINES_MAX)
+	if (f->server_words_n / 2 >= FOLDER_SERVER_LINES_MAX)
 		return err_set(e, "a lab can have at most %d `server:` and `needs:` lines", FOLDER_SERVER_LINES_MAX);
 	add_option(f, name, value);
 	return 0;
@@ -65,9 +69,69 @@ static int add_need(struct folder_lab *f, struct slice text, struct err *e)
 	return add_line(f, "needs", arena_printf(&f->arena, "%s=%s", word[0], word[2]), e);
 }
 
+static int add_servers(struct folder_lab *f, const struct lab_section *s, struct err *e)
+{
+	for (const struct lab_entry *server = lab_section_get(s, "server"); server; server = lab_entry_again(server))
+		if (add_line(f, "server", server->value.s, e) != 0)
+			return lab_locate(s, server, e);
+	return 0;
+}
+
+static const struct lab_section *next_node(const struct lab_section *s)
+{
+	return s->next && s->next->kind == SECTION_NODE ? s->next : NULL;
+}
+
+/* At the prompt, in a scenario or in lab.txt, the name would be read as something else. */
+static bool has_other_meaning(const char *name)
+{
+	return node_name_is_reserved(name) || looks_like_node(slice_of(name)) || typed_verb_find(slice_of(name)) ||
+		word_in(name, "leader leaders follower followers candidate candidates services clients localhost") ||
+		word_in(name, "any own first one alone oddly everything after at every for off on silently") ||
+		word_in(name, "go step state save undo help quit exit wait expect visitors");
+}
+
+static int add_node_name(struct folder_lab *f, const char *name, struct err *e)
+{
+	struct lanes earlier;
+	node_names_init_lanes(&earlier, f->node_names, 1, 1);
+	if (!lab_id_is_valid(name))
+		return err_set(e, "a node's name is 2 to 30 lower-case letters, digits and single dashes, and begins with a "
+			"letter, not \"%.40s\"", name);
+	if (has_other_meaning(name))
+		return err_set(e, "%s has another meaning in faults and commands; choose another name", name);
+	if (lane_find(&earlier, slice_of(name)) >= 0)
+		return err_set(e, "there is already a node %s", name);
+	if (earlier.nodes == FOLDER_NODES_MAX)
+		return err_set(e, "a lab can have at most %d nodes", FOLDER_NODES_MAX);
+	f->node_names = f->node_names ? arena_printf(&f->arena, "%s,%s", f->node_names, name) : name;
+	add_option(f, "node", name);
+	return 0;
+}
+
+/* A node without a server of its own runs the header's, on the header's port unless it has its own. */
+static int read_nodes(struct folder_lab *f, const struct lab_section *header, struct err *e)
+{
+	const struct lab_entry *unused = lab_section_get(header, "server");
+	unused = unused ? unused : lab_section_get(header, "listen");
+	for (const struct lab_section *s = next_node(header); s; s = next_node(s)) {
+		const struct lab_section *source = lab_section_get(s, "server") ? s : header;
+		if (add_node_name(f, s->head->value.s, e) != 0)
+			return lab_locate(s, s->head, e);
+		if (!lab_section_get(source, "server"))
+			return lab_error(s, s->head, e, "the node %s needs a `server:`", s->head->value.s);
+		if (add_servers(f, source, e) != 0 || add_listen_port(f, lab_section_get(s, "listen") ? s : source, e) != 0)
+			return -1;
+		unused = source == header ? NULL : unused;
+	}
+	return !unused ? 0 : lab_error(header, unused, e, "this `%s:` is for nodes without their own `server:`, but every "
+		"node has one; move it under a `node:`", unused->key);
+}
+
 static int read_programs(struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
 	const struct lab_entry *server = lab_section_get(s, "server"), *client = lab_section_get(s, "client");
+	server = next_node(s) ? next_node(s)->head : server;
 	const struct lab_entry *need = lab_section_get(s, "needs"), *any = server ? server : client ? client : need;
 	if (!server || !client)
 		return any ? lab_error(s, any, e, "to test a server, the lab needs both `server:` and `client:`") : 0;
@@ -76,18 +140,18 @@ static int read_programs(struct folder_lab *f, const struct lab_section *s, stru
 	for (; need; need = lab_entry_again(need))
 		if (add_need(f, need->value, e) != 0)
 			return lab_locate(s, need, e);
-	for (; server; server = lab_entry_again(server))
-		if (add_line(f, "server", server->value.s, e) != 0)
-			return lab_locate(s, server, e);
+	if (!next_node(s) && add_servers(f, s, e) != 0)
+		return -1;
 	add_option(f, "client", client->value.s);
 	return 0;
 }
 
 int server_lab_read(struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
-	if (read_programs(f, s, e) != 0 || add_timeout(f, s, "start-timeout", e) != 0 || add_listen_port(f, s, e) != 0)
+	if (read_programs(f, s, e) != 0 || add_timeout(f, s, "start-timeout", e) != 0 ||
+		add_timeout(f, s, "run-timeout", e) != 0)
 		return -1;
-	return add_timeout(f, s, "run-timeout", e);
+	return next_node(s) ? read_nodes(f, s, e) : add_listen_port(f, s, e); /* last, as server_node.h demands */
 }
 
 /* --- the node --- */

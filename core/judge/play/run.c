@@ -33,6 +33,7 @@
 #include "monitor.h"
 #include "needs.h"
 #include "no_verdict.h"
+#include "node_names.h"
 #include "node_start.h"
 #include "node_steps.h"
 #include "phase.h"
@@ -287,6 +288,32 @@ static bool runs_own_servers(const struct run_spec *spec)
 	return is_server_node(spec->argv) || (spec->lab->kind == LAB_SOCKETS && !slice_is(lab, "sockets"));
 }
 
+static int nodes_of(const struct run_spec *spec)
+{
+	return spec->nodes ? spec->nodes : spec->test->nodes;
+}
+
+/* NULL if the nodes are numbered. */
+static const char *own_names(struct arena *a, const struct run_spec *spec)
+{
+	return spec->compose ? arena_copy(a, buf_as_slice(&spec->compose->node_names)).s : server_node_names(a, spec->argv);
+}
+
+/* The command may come from a run file, which anyone may have edited, and the lab may have changed since. */
+static int check_names(const struct run_spec *spec, struct err *e)
+{
+	struct arena a;
+	arena_init(&a);
+	const char *names = own_names(&a, spec), *declared = node_names_of(spec->lab->id);
+	int rc = node_names_check_size(names, nodes_of(spec), e);
+	if (rc == 0 && names && !lanes_name_nodes(&(struct lanes){ .nodes = nodes_of(spec) }, slice_of(names)))
+		rc = err_set(e, "the nodes' command has an invalid --node");
+	if (rc == 0 && declared && (!names || strcmp(names, declared) != 0))
+		rc = err_set(e, "the tests of %s need the nodes %s, each with its server from lab.txt", spec->lab->id, declared);
+	arena_done(&a);
+	return rc;
+}
+
 static void set_up(struct play *p, const struct run_spec *spec, struct result *r)
 {
 	p->spec = spec;
@@ -303,11 +330,9 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		swarm_draw(p);
 	const struct scenario *saved = saved_run_of_test(p->test);
 	uint64_t seed = play_seed(p);
-	lanes_init(&p->lanes, spec->nodes ? spec->nodes : p->test->nodes, saved ? (int)saved->first : spec->first);
+	node_names_init_lanes(&p->lanes, own_names(&p->arena, spec), nodes_of(spec), saved ? (int)saved->first : spec->first);
 	if (p->test->etcd)
 		lanes_use_etcd(&p->lanes);
-	if (spec->compose)
-		lanes_name_nodes(&p->lanes, buf_as_slice(&spec->compose->node_names));
 	p->trace = trace_new(&p->arena, &p->lanes);
 	p->history = history_new(&p->arena);
 	p->services = services_new(rng_derive(seed, 2));
@@ -680,6 +705,9 @@ static int run_once(const struct run_spec *spec, struct run_repeats *repeats, st
 
 int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
 {
+	*r = (struct result){ .verdict = VERDICT_WORLD };
+	if (check_names(spec, e) != 0)
+		return -1;
 	writes_allow_placeholders(true);
 	struct run_repeats repeats = { .left = SUSPENSION_REPEATS_MAX };
 	int rc;

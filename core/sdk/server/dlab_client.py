@@ -11,8 +11,16 @@ __all__ = ["CONFIG", "HOST", "HOSTS", "NODE", "Body", "Connection", "Error", "co
 
 Body = dict[str, Any]
 
+
+class Hosts(dict[str, str]):
+    """Each node's address by its name. If the lab names its nodes, HOSTS["n2"] is still the second one's."""
+
+    def __missing__(self, name: str) -> str:
+        return {f"n{number}": host for number, host in enumerate(self.values(), 1) if "n0" not in self}[name]
+
+
 NODE = os.environ["DLAB_NODE"]
-HOSTS = dict(peer.partition(":")[0].split("=") for peer in os.environ["DLAB_PEERS"].split(","))
+HOSTS = Hosts(peer.partition(":")[0].split("=") for peer in os.environ["DLAB_PEERS"].split(","))
 HOST = HOSTS[NODE]
 CONFIG: Body = json.loads(os.environ.get("DLAB_CONFIG", "{}"))
 

@@ -24,13 +24,15 @@ NO_VERDICT, SERVER_CRASHED = 1, 70  # exit statuses
 TIMEOUT = 0  # an error code
 START_MS, POLL_S, TIMEOUT_S = 30000, 0.5, 1.0
 DATA = os.environ["DLAB_DATA_DIR"]
+NUMBERED = {name: f"n{number}" for number, name in enumerate(HOSTS, 0 if "n0" in HOSTS else 1)}
 
 output = threading.RLock()
 replies = os.fdopen(os.dup(1), "wb")
 
 
 def send(dest: str, body: Body) -> None:
-    line = json.dumps({"src": NODE, "dest": dest, "body": body}, separators=(",", ":"), allow_nan=False)
+    """As "n2" even if the node has a name, because the agents on docker know only numbers."""
+    line = json.dumps({"src": NUMBERED[NODE], "dest": dest, "body": body}, separators=(",", ":"), allow_nan=False)
     with output:
         replies.write(line.encode() + b"\n")
         replies.flush()
@@ -63,12 +65,20 @@ def spawn(function: Callable[..., None], *args: Any) -> None:
 
 
 def options(name: str) -> list[str]:
-    return [value for key, value in zip(sys.argv[1::2], sys.argv[2::2]) if key == name]
+    """Without those that follow another node's --node."""
+    owner, values = NODE, []
+    for key, value in zip(sys.argv[1::2], sys.argv[2::2]):
+        owner = value if key == "--node" else owner
+        if key == name and owner == NODE:
+            values.append(value)
+    return values
 
 
 def set_environment() -> None:
     os.environ["PATH"] = os.environ.get("PATH", os.defpath) + ":/usr/local/sbin:/usr/sbin:/sbin"
-    os.environ.update({f"DLAB_HOST_{name}": host for name, host in HOSTS.items()}, DLAB_HOST=HOST)
+    os.environ["DLAB_HOST"] = HOST
+    for name, host in HOSTS.items():
+        os.environ["DLAB_HOST_" + name.replace("-", "_")] = os.environ["DLAB_HOST_" + NUMBERED[name]] = host
     os.environ["DLAB_LISTEN"] = dict(peer.split("=") for peer in os.environ["DLAB_PEERS"].split(","))[NODE]
     for key, value in CONFIG.items():
         os.environ[f"DLAB_CONFIG_{key}"] = value if isinstance(value, str) else json.dumps(value)
