@@ -1,0 +1,10 @@
+"""The payment service. A repeated payment changes nothing, and gets the same reply as the first."""
+from plumbing import Body, serve, sql
+
+
+def charge(order: int, amount: int) -> Body:
+    sql("INSERT INTO charges VALUES (%s, %s) ON CONFLICT DO NOTHING", order, amount)
+    return {"charged": sql("SELECT amount FROM charges WHERE order_id = %s", order)[0][0]}
+
+
+serve({"/charge": charge}, workers=4)
