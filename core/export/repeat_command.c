@@ -133,8 +133,9 @@ bool repeat_command_print(struct buf *b, struct store_run *r, const struct repea
 	char **stored = runfile_command(r);
 	c.argv = c.argv ? c.argv : stored;
 	c.cwd = c.cwd ? c.cwd : store_meta_get(r, STORE_CWD).s;
+	char *exercise[] = { server_node_exercise(c.argv), NULL };
 	if (is_server_node(c.argv) || is_node_of_workspace(r, &c)) { /* the lab or the workspace supplies both */
-		c.argv = NULL;
+		c.argv = exercise[0] && *exercise[0] == '/' ? exercise : NULL;
 		c.cwd = NULL;
 	}
 	bool known = print_test(&test, r, &c);

@@ -112,6 +112,29 @@ const char *server_node_names(struct arena *a, char *const *argv)
 	return names;
 }
 
+/* The index of the folder, or 0. */
+static int find_exercise(char *const *argv)
+{
+	for (int i = 2; is_server_node(argv) && argv[i] && argv[i + 1]; i += 2)
+		if (strcmp(argv[i], "--exercise") == 0)
+			return i + 1;
+	return 0;
+}
+
+char *server_node_exercise(char *const *argv)
+{
+	int at = find_exercise(argv);
+	return at ? argv[at] : NULL;
+}
+
+void server_node_set_exercise(char **argv, const char *folder)
+{
+	int at = find_exercise(argv);
+	assert(at > 0 && *folder == '/');
+	free(argv[at]);
+	argv[at] = xstrdup(folder);
+}
+
 void server_node_explain_exit(struct err *e, const char *node, const char *how, const char *log)
 {
 	const char *tail = log ? log : "(empty)\n";

@@ -4,7 +4,8 @@
  * address on the faulty network. Its command describes it fully, so a run file can repeat it without the lab:
  *
  *   python3 SERVER_NODE [--needs PROGRAM=PACKAGE]... [--server COMMAND]... --client FILE
- *       [--start-timeout MS] [--run-timeout MS] [--listen PORT] [--node NAME [--server COMMAND]... [--listen PORT]]...
+ *       [--start-timeout MS] [--run-timeout MS] [--exercise FOLDER] [--listen PORT]
+ *       [--node NAME [--server COMMAND]... [--listen PORT]]...
  *
  * The options after a --node are only for that node. */
 #ifndef DLAB_SERVER_NODE_H
@@ -36,6 +37,10 @@ int64_t server_node_run_limit_ns(char *const *argv);
 int server_node_listen_port(char *const *argv, int node);
 /* "web,db", in the arena; NULL if the nodes are numbered, or for another kind of node. */
 const char *server_node_names(struct arena *, char *const *argv);
+/* The folder with an exercise's code, which is absolute unless it is the lab's own. NULL for any other command. */
+char *server_node_exercise(char *const *argv);
+/* Replaces that folder in a command that has one, and owns its words. */
+void server_node_set_exercise(char **argv, const char *folder);
 /* Sets the error of a run that has no verdict. `log` holds the node's last lines, or is NULL. */
 void server_node_explain_exit(struct err *, const char *node, const char *how, const char *log);
 

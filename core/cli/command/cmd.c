@@ -233,9 +233,9 @@ static bool is_usable(const struct lab *lab)
 	return has_entry;
 }
 
-static bool needs_learners_node(const struct command *c)
+static bool needs_learners_node(const struct command *c, const struct lab *lab)
 {
-	return word_in(c->name, "next watch solution compare quiz reset");
+	return word_in(c->name, "watch compare quiz") || (word_in(c->name, "next solution reset") && !lab_exercise(lab));
 }
 
 bool cmd_refuse_container_file(const struct command *c, const char *word)
@@ -257,8 +257,8 @@ const struct lab *cmd_need_lab(const struct command *c, const char *id)
 	const struct lab *lab = catalogue_lab(id);
 	if (lab && !is_usable(lab))
 		return cmd_refuse_omitted_lab(c, lab);
-	if (lab_has_servers(lab) && needs_learners_node(c)) {
-		cmd_usage(c, "%s tests its own servers, and has no node for you to write: run `dlab test %s`", id, id);
+	if (lab_has_servers(lab) && needs_learners_node(c, lab)) {
+		cmd_usage(c, "%s runs real servers, and has no node for you to write: run `dlab test %s`", id, id);
 		return NULL;
 	}
 	const char *near = lab ? NULL : nearest_lab(id);

@@ -5,8 +5,10 @@
 #include "changes.h"
 #include "cmd.h"
 #include "course_view.h"
+#include "exercise.h"
 #include "file_list.h"
 #include "next_commands.h"
+#include "server_lab.h"
 #include "standing.h"
 #include "style.h"
 #include "text.h"
@@ -229,6 +231,22 @@ static int show(struct workspace *w, const struct lab *chosen)
 	return EXIT_PASSED;
 }
 
+/* An exercise is not on the roadmap, so the current lab stays. */
+static int begin_exercise(const struct workspace *w, const struct lab *lab)
+{
+	struct err e;
+	if (!w->doc)
+		return cmd_usage(&cmd_next, "this is no workspace; create one with `dlab new my-labs`");
+	if (exercise_add(w, lab, &e) != 0)
+		return cmd_world(&e);
+	char *folder = exercise_folder(w, lab);
+	printf("Your code is in %s/. This exercise earns no points.\n\n"
+		"  dlab guide %s  # read what must hold\n"
+		"  dlab test %s   # test your code\n", path_from_here(folder), lab->id, lab->id);
+	free(folder);
+	return EXIT_PASSED;
+}
+
 static int run(int argc, char **argv)
 {
 	struct cmd_words words;
@@ -248,10 +266,10 @@ static int run(int argc, char **argv)
 	rc = o.route ? choose_route(&w, strcasecmp(o.route, "short") == 0) : 0;
 	if (rc == 0 && o.mode)
 		rc = set_mode(&w, strcmp(o.mode, "challenge") == 0);
-	if (rc == 0 && lab && w.doc)
+	if (rc == 0 && lab && w.doc && !lab_exercise(lab))
 		rc = choose(&w, lab);
 	if (rc == 0)
-		rc = show(&w, lab);
+		rc = lab_exercise(lab) ? begin_exercise(&w, lab) : show(&w, lab);
 	workspace_close(&w);
 	return rc;
 }

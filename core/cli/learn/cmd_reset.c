@@ -8,10 +8,12 @@
 #include <unistd.h>
 
 #include "cmd.h"
+#include "exercise.h"
 #include "files.h"
 #include "hint_topic.h"
 #include "language.h"
 #include "road.h"
+#include "server_lab.h"
 #include "style.h"
 #include "workspace_labs.h"
 #include "workspace.h"
@@ -88,6 +90,8 @@ static int keep_code(struct reset *r, struct err *e)
 
 static int write_starter(const struct reset *r, struct err *e)
 {
+	if (lab_exercise(r->lab))
+		return exercise_copy(r->lab, r->fresh, e);
 	char *home = dlab_home(e);
 	if (!home)
 		return -1;
@@ -135,6 +139,14 @@ static void restart_progress(const struct reset *r)
 	json_decref(hints);
 }
 
+static void print_kept(const struct reset *r)
+{
+	char *kept = command_quote(path_from_here(r->kept));
+	if (file_exists(r->kept))
+		printf("Your previous code is kept in %s/\nTo undo this: dlab reset %s --from %s\n", kept, r->lab->id, kept);
+	free(kept);
+}
+
 /* A command that somebody has changed may start something else than the starter. */
 static void print_done(const struct reset *r)
 {
@@ -144,10 +156,7 @@ static void print_done(const struct reset *r)
 	json_t *usual = language_entry(r->language, lab, file ? file : "");
 	printf("%s%s%s Restored %s for %s: %s/%s\n", s.green, s.pass, s.off, r->from ? r->from : "the starter", lab,
 		path_from_here(r->folder), file ? file : "");
-	char *kept = command_quote(path_from_here(r->kept));
-	if (file_exists(r->kept))
-		printf("Your previous code is kept in %s/\nTo undo this: dlab reset %s --from %s\n", kept, lab, kept);
-	free(kept);
+	print_kept(r);
 	if (!r->from && !json_equal(usual, json_get(json_get(r->w.doc, "labs"), lab)))
 		printf("Note: dlab.json has a custom command for %s. Edit it to run the starter.\n", lab);
 	if (r->from)
@@ -158,18 +167,30 @@ static void print_done(const struct reset *r)
 	free(file);
 }
 
+static int reset_exercise(struct reset *r, struct err *e)
+{
+	r->folder = exercise_folder(&r->w, r->lab);
+	if (put_back(r, e) != 0)
+		return cmd_world(e);
+	printf("Restored %s in %s/.\n", r->from ? r->from : "the original code", path_from_here(r->folder));
+	print_kept(r);
+	return EXIT_PASSED;
+}
+
 static int reset(struct reset *r, struct err *e)
 {
 	if (!r->w.doc)
 		return cmd_usage(&cmd_reset, "not in a workspace (no dlab.json in this folder or its parents)");
 	if (workspace_is_mit(r->w.doc))
 		return cmd_usage(&cmd_reset, "dlab has no starter for a checkout of MIT 6.5840; restore its files with git");
+	r->fresh = xasprintf("%s/starter", r->w.state);
+	if (lab_exercise(r->lab))
+		return reset_exercise(r, e);
 	const char *language = json_get_string(r->w.doc, "language", "python");
 	r->language = language_in_workspace(language, r->w.root, r->w.doc);
 	if (!r->language)
 		return cmd_usage(&cmd_reset, "dlab.json says \"language\": \"%s\", for which there are no starters", language);
 	r->folder = language_lab_folder(r->language, r->w.root, r->lab->id);
-	r->fresh = xasprintf("%s/starter", r->w.state);
 	bool is_new = !workspace_has_lab(&r->w, r->lab) && workspace_lacks_program(r->folder, r->language, r->lab, NULL);
 	if (!workspace_has_lab(&r->w, r->lab) && workspace_need_lab(&r->w, r->lab, e) != 0)
 		return cmd_world(e);

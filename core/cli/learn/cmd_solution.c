@@ -8,6 +8,7 @@
 #include "pager.h"
 #include "reference.h"
 #include "road.h"
+#include "server_lab.h"
 #include "walk.h"
 
 extern const struct command cmd_solution;
@@ -39,6 +40,11 @@ static bool is_earned(const struct workspace *w, const struct lab *lab, const st
 {
 	struct err ignored;
 	struct road road;
+	if (lab_exercise(lab)) { /* dlab keeps no record of its tests */
+		fprintf(stderr, "dlab: once `dlab test %s` passes, see the solution with `dlab solution %s --anyway`.\n",
+			lab->id, lab->id);
+		return false;
+	}
 	struct progress *p = progress_look(w->state, &ignored);
 	bool open = road_find_in(&road, lab, p);
 	progress_close(p);
@@ -89,8 +95,10 @@ static int print(const struct reference *r, const struct lab *lab, const struct 
 	struct style style = style_of(stdout);
 	int rc = 0;
 	if (!o->raw) {
-		buf_printf(&source, "# %s: a solution in %s\n\nThe opening comment explains the design. "
-			"`dlab compare %s` compares it with yours.\n", lab->id, r->language->title, lab->id);
+		buf_printf(&source, "# %s: a solution in %s\n\nThe opening comment explains the design.\n", lab->id,
+			r->language->title);
+		if (!lab_exercise(lab))
+			buf_printf(&source, "`dlab compare %s` compares it with yours.\n", lab->id);
 		add_markdown(&out, &source, &style);
 	}
 	for (size_t i = 0; i < r->n && rc == 0; i++) {

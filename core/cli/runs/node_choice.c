@@ -11,10 +11,10 @@
 
 #include "box.h"
 #include "changes.h"
+#include "exercise.h"
 #include "files.h"
 #include "road.h"
 #include "sdk_version.h"
-#include "server_lab.h"
 
 static const struct lab *next_lab(const struct workspace *w)
 {
@@ -97,10 +97,10 @@ int prepare_node(const struct command *c, const struct workspace *w, const struc
 	char **cwd)
 {
 	struct err e = { "" };
-	if (!r->after && lab_has_servers(r->lab)) {
+	if (runs_lab_servers(r->lab, r->after)) {
 		*cwd = xstrdup(registry_folder(r->lab->id));
-		*argv = server_lab_command(r->lab, &e);
-		return *argv ? 0 : cmd_world(&e);
+		*argv = exercise_command(w, r->lab, r->after, r->in_container || r->build != command_run, &e);
+		return *argv ? 0 : cmd_usage(c, "%s", e.text);
 	}
 	if (!r->after && workspace_is_mit(w->doc) && (r->in_container || r->build != command_run))
 		return cmd_usage(c, "a checkout of MIT 6.5840 runs only on sim and proc, without --box");

@@ -6,6 +6,7 @@
 
 #include "catalogue.h"
 #include "cmd.h"
+#include "exercise.h"
 #include "files.h"
 #include "hints_file.h"
 #include "lab_file.h"
@@ -136,8 +137,13 @@ static void check_lesson(struct check *c)
 
 static char **reference_words(struct check *c, struct err *e)
 {
-	if (lab_has_servers(c->lab))
-		return server_lab_command(c->lab, e);
+	if (lab_has_servers(c->lab)) {
+		char *solution[] = { arena_printf(&c->arena, "%s/" LAB_SOLUTION "/python", c->folder), NULL };
+		if (!lab_exercise(c->lab) || file_is_folder(solution[0]))
+			return exercise_command(NULL, c->lab, solution, false, e);
+		err_set(e, "there is none in " LAB_SOLUTION "/python");
+		return NULL;
+	}
 	for (size_t i = 0; reference_language_at(i); i++) {
 		const struct language *language = reference_language_at(i);
 		struct reference r;

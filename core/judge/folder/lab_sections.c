@@ -15,7 +15,7 @@ static const struct {
 	const char *keys;
 } kinds[] = {
 	[SECTION_LAB] = { "lab", "name title stage grader grader-timeout include server client needs "
-		"start-timeout run-timeout listen" },
+		"start-timeout run-timeout listen exercise" },
 	[SECTION_NODE] = { "node", "server listen" },
 	[SECTION_REQUEST] = { "request", "about error effect visitors node not-leader" },
 	[SECTION_PART] = { "part", "title workload checker live isolation last settle rule " WORKLOAD_KEYS },

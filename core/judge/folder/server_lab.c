@@ -146,10 +146,23 @@ static int read_programs(struct folder_lab *f, const struct lab_section *s, stru
 	return 0;
 }
 
+static int read_exercise(struct folder_lab *f, const struct lab_section *s, struct err *e)
+{
+	const struct lab_entry *entry = lab_section_get(s, "exercise");
+	if (!entry)
+		return 0;
+	if (!f->server_words_n)
+		return lab_error(s, entry, e, "only a lab with `server:` takes `exercise:`");
+	if (!(f->exercise = student_path(&f->arena, entry->value.s)))
+		return lab_error(s, entry, e, "expected a folder inside the lab's, as in `exercise: services`");
+	add_option(f, "exercise", f->exercise);
+	return 0;
+}
+
 int server_lab_read(struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
 	if (read_programs(f, s, e) != 0 || add_timeout(f, s, "start-timeout", e) != 0 ||
-		add_timeout(f, s, "run-timeout", e) != 0)
+		add_timeout(f, s, "run-timeout", e) != 0 || read_exercise(f, s, e) != 0)
 		return -1;
 	return next_node(s) ? read_nodes(f, s, e) : add_listen_port(f, s, e); /* last, as server_node.h demands */
 }
@@ -164,6 +177,11 @@ bool folder_lab_has_servers(const struct lab *lab)
 bool lab_has_servers(const struct lab *lab)
 {
 	return lab && registry_folder(lab->id) && folder_lab_has_servers(registry_find(lab->id));
+}
+
+const char *lab_exercise(const struct lab *lab)
+{
+	return lab_has_servers(lab) ? folder_lab_of(registry_find(lab->id))->exercise : NULL;
 }
 
 char **server_lab_command(const struct lab *lab, struct err *e)

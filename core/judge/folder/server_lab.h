@@ -8,6 +8,8 @@
 bool folder_lab_has_servers(const struct lab *);
 /* For any lab of the registry, or NULL. */
 bool lab_has_servers(const struct lab *);
+/* Likewise. The subfolder with the code that a learner fixes (exercise.h); or NULL. */
+const char *lab_exercise(const struct lab *);
 /* The command of its nodes (server_node.h), which start in the lab's folder. Owned (command_free); or NULL. */
 char **server_lab_command(const struct lab *, struct err *);
 /* Fails if this machine cannot run the servers on sim. */

@@ -80,6 +80,8 @@ def set_environment() -> None:
     for name, host in HOSTS.items():
         os.environ["DLAB_HOST_" + name.replace("-", "_")] = os.environ["DLAB_HOST_" + NUMBERED[name]] = host
     os.environ["DLAB_LISTEN"] = dict(peer.split("=") for peer in os.environ["DLAB_PEERS"].split(","))[NODE]
+    for folder in options("--exercise"):
+        os.environ["DLAB_EXERCISE"] = os.path.abspath(os.path.join(os.environ.get("DLAB_LAB_DIR", ""), folder))
     for key, value in CONFIG.items():
         os.environ[f"DLAB_CONFIG_{key}"] = value if isinstance(value, str) else json.dumps(value)
 
