@@ -26,7 +26,8 @@ static bool has_room_this_second(struct client_traffic *t, struct play *p)
 static bool is_failure_reply(const struct packet_message *m)
 {
 	return m->is_control || strtol(m->type, NULL, 10) >= FIRST_ERROR_STATUS || m->type[0] == '-' ||
-		slice_is(slice_of(strrchr(m->type, ' ')), " error") || strcmp(m->type, "incomplete") == 0;
+		slice_is(slice_of(strrchr(m->type, ' ')), " error") || strcmp(m->type, "incomplete") == 0 ||
+		strcmp(m->type, "ERROR") == 0;
 }
 
 static void print_client_body(struct buf *b, const char *type, const char *text)

@@ -7,7 +7,7 @@
 enum { LENGTH_PREFIX_MAX = 8, OPENING_MAX = 1024 };
 
 static const struct framing *const framings[] = {
-	&framing_http2, &framing_http1, &framing_gob, &framing_json, &framing_length_json,
+	&framing_http2, &framing_http1, &framing_gob, &framing_json, &framing_length_json, &framing_postgres, &framing_nats,
 };
 
 void decoded_add(struct decoded *d, const char *name, const char *title, struct slice fields)

@@ -89,6 +89,7 @@ struct reading {
 
 struct framing {
 	size_t state_size;
+	bool has_secrets; /* such as passwords, so only the labels of its packets are recorded, and never their bytes */
 	/* Whether a message begins here. It must be strict, because the bytes may come from any point of any stream. */
 	bool (*recognizes)(const struct reading *, struct slice);
 	/* The size of the unit that begins here, which may exceed these bytes; or UNIT_INCOMPLETE or UNIT_INVALID. */
@@ -104,7 +105,7 @@ struct framing {
 };
 
 extern const struct framing framing_http1, framing_http2, framing_gob, framing_json, framing_length_json;
-extern const struct framing framing_websocket;
+extern const struct framing framing_websocket, framing_postgres, framing_nats;
 
 /* Reports a message as its title, followed by its fields. Either may be empty. */
 void decoded_add(struct decoded *, const char *name, const char *title, struct slice fields);
@@ -124,6 +125,14 @@ static inline struct slice text_before(struct slice s, char end)
 {
 	const char *at = memchr(s.s, end, s.n);
 	return (struct slice){ s.s, at ? (size_t)(at - s.s) : s.n };
+}
+
+/* Removes the text up to and including `end`, and returns it without that. */
+static inline struct slice text_take(struct slice *s, char end)
+{
+	struct slice taken = s->n ? text_before(*s, end) : SLICE("");
+	*s = payload_skip(*s, taken.n + 1);
+	return taken;
 }
 
 /* Empty if `mark` is absent. */

@@ -109,9 +109,14 @@ static void print_text_member(struct buf *b, const char *key, struct slice value
 	buf_json_string(b, value);
 }
 
-static enum payload_form print_unframed(struct buf *b, const struct packet_summary *p)
+static struct slice recordable_bytes(const struct recorded_connection *c, const struct packet_summary *p)
 {
-	struct slice start = payload_start(p->start, PACKET_TEXT_MAX);
+	return c && c->conversation.framing && c->conversation.framing->has_secrets ? SLICE("") : p->start;
+}
+
+static enum payload_form print_unframed(struct buf *b, struct slice bytes)
+{
+	struct slice start = payload_start(bytes, PACKET_TEXT_MAX);
 	enum payload_form form = start.n ? payload_form_of(start) : PAYLOAD_BINARY;
 	struct buf label = BUF_EMPTY;
 	if (form != PAYLOAD_BINARY)
@@ -144,7 +149,7 @@ static void print_datagram(struct buf *b, const struct packet_summary *p)
 	if (d.messages && !d.breaks_off)
 		print_decoded(b, &d);
 	else
-		print_unframed(b, p);
+		print_unframed(b, p->start);
 	conversation_done(&alone);
 }
 
@@ -152,7 +157,7 @@ static void print_datagram(struct buf *b, const struct packet_summary *p)
 static void print_unframed_segment(struct buf *b, struct recorded_connection *c, const struct packet_summary *p,
 	int64_t now_ns)
 {
-	enum payload_form form = print_unframed(b, p);
+	enum payload_form form = print_unframed(b, recordable_bytes(c, p));
 	if (form != PAYLOAD_HEADERS && c->last_side == side_of(p) && now_ns <= c->continues_until_ns)
 		buf_str(b, ",\"continues\":true");
 	else if (form == PAYLOAD_BINARY)
@@ -214,10 +219,10 @@ static void print_reset(struct buf *b, struct recorded_connection *c, const stru
 	c->is_closing = true;
 }
 
-static void print_original(struct buf *body, struct recorder_tables *t, const struct packet_summary *p, int64_t now_ns)
+static void print_original(struct buf *body, struct recorder_tables *t, struct recorded_connection *c,
+	const struct packet_summary *p, int64_t now_ns)
 {
 	uint64_t id;
-	struct recorded_connection *c = connection_of(t, p);
 	struct original_packet *original = original_of(t, p, &id);
 	original->id = id;
 	original->bytes = p->bytes;
@@ -248,11 +253,11 @@ static const struct original_packet *find_resent(struct recorder_tables *t, stru
 	}
 }
 
-static void print_retransmission(struct buf *body, struct recorder_tables *t, const struct packet_summary *p,
-	int64_t now_ns)
+static void print_retransmission(struct buf *body, struct recorder_tables *t, struct recorded_connection *c,
+	const struct packet_summary *p, int64_t now_ns)
 {
 	const struct original_packet *original = find_resent(t, *p);
-	int64_t *frequent_until_ns = &connection_of(t, p)->frequent_until_ns[side_of(p)];
+	int64_t *frequent_until_ns = &c->frequent_until_ns[side_of(p)];
 	buf_printf(body, ",\"again\":%d%s", p->retransmission, p->is_spurious ? ",\"spurious\":true" : "");
 	if (now_ns < *frequent_until_ns)
 		buf_str(body, ",\"frequent\":true");
@@ -261,15 +266,15 @@ static void print_retransmission(struct buf *body, struct recorder_tables *t, co
 	if (original)
 		buf_slice(body, buf_as_slice(&original->members));
 	else if (p->bytes)
-		print_unframed(body, p);
+		print_unframed(body, recordable_bytes(c, p));
 }
 
-static void print_first_bytes(struct buf *body, const struct packet_summary *p)
+static void print_first_bytes(struct buf *body, const struct packet_summary *p, struct slice bytes)
 {
 	char printable[PACKET_TEXT_MAX];
-	struct slice text = { printable, p->start.n < sizeof printable ? p->start.n : sizeof printable };
+	struct slice text = { printable, bytes.n < sizeof printable ? bytes.n : sizeof printable };
 	for (size_t i = 0; i < text.n; i++) {
-		char c = p->start.s[i];
+		char c = bytes.s[i];
 		printable[i] = (c >= ' ' && c <= '~') || c == '\n' ? c : '.';
 	}
 	buf_printf(body, ",\"bytes\":%zu,\"text\":", p->bytes);
@@ -281,13 +286,14 @@ void packet_record(struct buf *body, struct packet_recorder *r, const struct pac
 	if (!r->tables)
 		r->tables = xcalloc(1, sizeof *r->tables);
 	buf_printf(body, "{\"type\":\"%s\",\"from\":%d,\"to\":%d", packet_kind_name(p->kind), p->src_port, p->dst_port);
-	if (p->kind == PACKET_UDP)
+	struct recorded_connection *c = p->kind == PACKET_UDP ? NULL : connection_of(r->tables, p);
+	if (!c)
 		print_datagram(body, p);
 	else if (p->retransmission)
-		print_retransmission(body, r->tables, p, now_ns);
+		print_retransmission(body, r->tables, c, p, now_ns);
 	else
-		print_original(body, r->tables, p, now_ns);
+		print_original(body, r->tables, c, p, now_ns);
 	if (p->bytes)
-		print_first_bytes(body, p);
+		print_first_bytes(body, p, recordable_bytes(c, p));
 	buf_char(body, '}');
 }
