@@ -4,7 +4,7 @@ set -e
 
 # PostgreSQL refuses to run as root. In a new user namespace, root and its files appear as the user nobody.
 # The schema is opened first, because the namespace may not be allowed to read another user's folder.
-[ "$1" = unshared ] || exec <"${DLAB_EXERCISE:-services}/schema.sql"
+[ "$1" = unshared ] || exec <"${DLAB_EXERCISE:?}/schema.sql"
 if [ "$(id -u)" = 0 ]; then
 	unshare --user true && exec unshare --user sh -c "$(cat "$0")" db.sh unshared
 	echo "PostgreSQL refuses to run as root, and user namespaces are not allowed here: run dlab as another user"
