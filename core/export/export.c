@@ -120,10 +120,11 @@ void export_print_body(struct export *x, struct buf *b, const struct event *e)
 
 /* --- choosing --- */
 
-bool export_words_have(const struct export_words *w, struct slice s)
+bool export_words_have(const struct export_words *w, struct slice type, const struct packet_message *packet,
+	const struct event *e)
 {
 	for (int i = 0; i < w->n; i++)
-		if (slice_is(s, w->word[i]))
+		if (slice_is(type, w->word[i]) || (packet && packet_message_has_type(packet, e, slice_of(w->word[i]))))
 			return true;
 	return false;
 }
@@ -145,7 +146,7 @@ static bool type_wanted(struct export *x, const struct event *e)
 	if (x->ask->types.n == 0 || frame[e->kind])
 		return true;
 	struct slice type = slice_of(event_kind_name(e->kind));
-	return export_words_have(&x->ask->types, e->msg ? export_type(x, e) : type);
+	return export_words_have(&x->ask->types, e->msg ? export_type(x, e) : type, packet_of(x, e), e);
 }
 
 bool export_selects(struct export *x, const struct event *e)

@@ -21,7 +21,9 @@ struct export_words {
 	int n;
 };
 
-bool export_words_have(const struct export_words *, struct slice);
+/* Whether a word is this type, or that of the event's packet, which may be NULL. */
+bool export_words_have(const struct export_words *, struct slice type, const struct packet_message *,
+	const struct event *);
 
 struct export_ask {
 	int64_t from_ns, to_ns; /* a window of the run's clock, both ends in it */

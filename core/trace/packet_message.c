@@ -9,6 +9,8 @@
 #include "payload_text.h"
 #include "shorten.h"
 
+#define RETRANSMITTED "retransmitted: "
+
 bool store_has_packets(struct store_run *run)
 {
 	bool is_free_play = slice_is(store_meta_get(run, STORE_LAB), "free");
@@ -45,7 +47,7 @@ static void label_payload(struct packet_message *m, const json_t *packet)
 		buf_printf(&line, "%lld byte%s", bytes, bytes == 1 ? "" : "s");
 		snprintf(m->type, sizeof m->type, "binary data");
 	}
-	int prefix = snprintf(m->label, sizeof m->label, "%s", json_get(packet, "again") ? "retransmitted: " : "");
+	int prefix = snprintf(m->label, sizeof m->label, "%s", json_get(packet, "again") ? RETRANSMITTED : "");
 	shorten_copy(m->label + prefix, sizeof m->label - (size_t)prefix, buf_as_slice(&line));
 	m->is_detail = json_get(packet, "continues") || json_get(packet, "spurious") || json_get(packet, "routine");
 	m->content = hash_bytes(0, line.s, line.n);
@@ -85,6 +87,7 @@ bool packet_message_read(struct packet_message *m, struct slice body)
 		kind--;
 	bool is_packet = kind >= 0 && json_is_integer(json_get(packet, "from")) && json_is_integer(json_get(packet, "to"));
 	m->is_control = kind != PACKET_DATA && kind != PACKET_UDP && !json_get(packet, "message");
+	m->is_from_client = json_get_int(packet, "from", 0) > json_get_int(packet, "to", 0);
 	m->ports = (uint32_t)(json_get_int(packet, "from", 0) ^ json_get_int(packet, "to", 0));
 	if (is_packet && !m->is_control)
 		label_payload(m, packet);
@@ -98,4 +101,20 @@ bool packet_message_read(struct packet_message *m, struct slice body)
 bool packet_message_is_hidden(const struct packet_message *m, const struct event *e)
 {
 	return e->kind == EVENT_DROP && e->why != DROP_END ? m->is_loss_known : m->is_detail;
+}
+
+static bool begins_with_words(const char *text, struct slice words)
+{
+	return words.n && strncmp(text, words.s, words.n) == 0 && strchr(" ;:", text[words.n]);
+}
+
+bool packet_message_has_type(const struct packet_message *m, const struct event *e, struct slice name)
+{
+	if (!m->is_control && m->is_detail && packet_message_is_hidden(m, e))
+		return false;
+	const char *first = m->label + (strstr(m->label, RETRANSMITTED) == m->label ? strlen(RETRANSMITTED) : 0);
+	for (const char *at = first; (at = strstr(at, "; ")); at++)
+		if (begins_with_words(at + strlen("; "), name))
+			return true;
+	return begins_with_words(first, name) || begins_with_words(m->type, name);
 }

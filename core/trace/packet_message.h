@@ -15,6 +15,7 @@ struct packet_message {
 	bool is_detail;                /* it neither begins a message nor reports a failure */
 	bool is_loss_known;            /* its connection has just shown another retransmission */
 	bool is_control;               /* it has no payload */
+	bool is_from_client;           /* going by the ports: the higher one is usually ephemeral */
 	uint64_t content;              /* a hash of what it says, which a retransmission or another connection shares */
 	uint32_t ports;                /* the same for both directions of a connection */
 };
@@ -26,5 +27,8 @@ bool packet_message_read(struct packet_message *, struct slice body);
 /* Whether views leave out this SEND, RECV or DROP by default. A detail is shown only where it is lost, and
  * the lost retransmissions of a connection only now and then. */
 bool packet_message_is_hidden(const struct packet_message *, const struct event *);
+/* Whether a user means this packet by `name`: its type, or the first words of a message in it, such as "POST /buy".
+ * The hidden pieces of a message have no type, so that each message is selected once. */
+bool packet_message_has_type(const struct packet_message *, const struct event *, struct slice name);
 
 #endif

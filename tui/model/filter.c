@@ -79,8 +79,11 @@ bool filter_set(struct filter *f, const struct lanes *lanes, const char *text)
 
 static bool holds_for_event(const struct filter_term *t, struct source *s, const struct event *e)
 {
+	struct packet_message packet;
 	switch (t->what) {
-	case FILTER_TYPE: return slice_eq(source_type(s, e->type), t->value);
+	case FILTER_TYPE:
+		return slice_eq(source_type(s, e->type), t->value) ||
+			(source_packet(s, e, &packet) && packet_message_has_type(&packet, e, t->value));
 	case FILTER_NODE: return e->src == t->lane || e->dst == t->lane;
 	default: return e->kind == t->kind;
 	}
@@ -99,7 +102,7 @@ static bool term_holds(const struct filter_term *t, struct source *s, const stru
 bool filter_has(const struct filter *f, enum filter_what what)
 {
 	for (int i = 0; i < f->n; i++)
-		if (f->term[i].what == what)
+		if (f->term[i].what == what && !(what == FILTER_TYPE && f->term[i].not))
 			return true;
 	return false;
 }

@@ -34,6 +34,7 @@ struct filter_row {
 /* An empty text matches everything. False when it cannot be read. */
 bool filter_set(struct filter *, const struct lanes *, const char *text);
 bool filter_matches(const struct filter *, struct source *, const struct filter_row *);
+/* A negated type does not count, because hiding one type must not reveal the packets that have no row. */
 bool filter_has(const struct filter *, enum filter_what);
 /* True when a term asks for this kind by name: then a person wants to see even what mostly has no row. */
 bool filter_asks(const struct filter *, int kind);

@@ -107,16 +107,26 @@ static bool lane_wanted(const struct replay *r, const struct event *e)
 	return (e->src >= 0 && r->lane[e->src]) || (e->dst >= 0 && r->lane[e->dst]);
 }
 
+/* Returns `room`, or NULL if the event is not a packet. */
+static const struct packet_message *packet_of(const struct replay *r, const struct event *e,
+	struct packet_message *room)
+{
+	bool is_packet = r->rows.servers && rows_is_between_nodes(&r->run.lanes, e);
+	return is_packet && packet_message_read(room, trace_body(r->run.trace, e)) ? room : NULL;
+}
+
 /* A message by the type of its body, anything else by its kind.
  * Faults and the like have no type: --type leaves them. */
 static bool type_wanted(const struct replay *r, const struct event *e)
 {
 	const struct options *o = r->o;
 	struct slice type = e->msg ? trace_type_name(r->run.trace, e->type) : slice_of(event_kind_name(e->kind));
-	if (export_words_have(&o->not_types, type))
+	struct packet_message room;
+	const struct packet_message *packet = o->types.n || o->not_types.n ? packet_of(r, e, &room) : NULL;
+	if (export_words_have(&o->not_types, type, packet, e))
 		return false;
 	bool frame = e->kind == EVENT_FAULT || e->kind == EVENT_NOTE || e->kind == EVENT_VERDICT || e->kind == EVENT_EXIT;
-	return o->types.n == 0 || frame || export_words_have(&o->types, type);
+	return o->types.n == 0 || frame || export_words_have(&o->types, type, packet, e);
 }
 
 /* Who asks for a kind by name wants to see what mostly has no row; but not a state without news. */
@@ -124,7 +134,8 @@ static bool asked_for(const struct replay *r, const struct event *e)
 {
 	if (r->rows.servers && e->kind != EVENT_SEND && rows_is_between_nodes(&r->run.lanes, e))
 		return r->o->types.n > 0;
-	return !e->msg && e->kind != EVENT_STATE && export_words_have(&r->o->types, slice_of(event_kind_name(e->kind)));
+	return !e->msg && e->kind != EVENT_STATE &&
+		export_words_have(&r->o->types, slice_of(event_kind_name(e->kind)), NULL, e);
 }
 
 static bool passes_filters(const struct replay *r, const struct event *e)
@@ -272,7 +283,7 @@ static void add_json(struct replay *r, const struct event *e)
 	if (e->type)
 		json_key_text(&b, "type", trace_type_name(t, e->type));
 	struct packet_message packet;
-	if (r->rows.servers && rows_is_between_nodes(&r->run.lanes, e) && packet_message_read(&packet, body))
+	if (packet_of(r, e, &packet))
 		json_key_text(&b, "label", slice_of(packet.label));
 	if (e->kind == EVENT_DROP)
 		json_key_text(&b, "why", slice_of(drop_name(e->why)));
