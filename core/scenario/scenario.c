@@ -122,13 +122,14 @@ static bool is_step_key(struct slice key)
 
 static int parse_view(struct parser *p, struct slice value, struct err *e)
 {
-	static const char *const views[] = { "cluster", "flow", "timeline", "logs", "operations", "network" };
+	static const char *const views[] = { "cluster", "flow", "timeline", "logs", "operations", "network", "plot" };
 	for (size_t i = 0; i < ARRAY_LEN(views); i++)
 		if (key_is(value, views[i])) {
 			last_step(p)->view = views[i];
 			return 0;
 		}
-	return err_set(e, "there is no view \"%.*s\": cluster, flow, timeline, logs, operations or network", QUOTED(value));
+	return err_set(e, "there is no view \"%.*s\": cluster, flow, timeline, logs, operations, network or plot",
+		QUOTED(value));
 }
 
 static int parse_labels(struct parser *p, struct slice key, struct slice value, struct err *e)

@@ -3,9 +3,13 @@
 #include <strings.h>
 
 /* Steps count from 1; 0 is before the demo. */
-static enum view view_of_step(const struct demo_script *s, size_t step)
+static const char *view_of_step(const struct demo_script *s, size_t step)
 {
-	const char *name = step > 0 && step <= s->steps_n ? s->steps[step - 1].view : "";
+	return step > 0 && step <= s->steps_n && *s->steps[step - 1].view ? s->steps[step - 1].view : "cluster";
+}
+
+static enum view view_named(const char *name)
+{
 	for (int v = VIEW_CLUSTER; v < VIEW_GUIDE; v++)
 		if (strcasecmp(view_name((enum view)v), name) == 0)
 			return (enum view)v;
@@ -14,9 +18,11 @@ static enum view view_of_step(const struct demo_script *s, size_t step)
 
 void demo_show_step(struct dash *d, const struct demo_script *s, size_t step)
 {
-	if (view_of_step(s, (size_t)d->narration.step) != view_of_step(s, step + 1)) {
-		d->view = view_of_step(s, step + 1);
-		d->pane = d->scroll = 0;
+	const char *name = view_of_step(s, step + 1);
+	if (strcmp(view_of_step(s, (size_t)d->narration.step), name) != 0) {
+		d->pane = strcmp(name, "plot") == 0; /* Timeline's second picture */
+		d->view = d->pane ? VIEW_TIMELINE : view_named(name);
+		d->scroll = 0;
 	}
 	d->narration = (struct narration){ .title = s->title, .say = s->steps[step].caption,
 		.gate = s->steps[step].question, .keys = DEMO_GATE_KEYS, .step = (int)step + 1, .steps = (int)s->steps_n,

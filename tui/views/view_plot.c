@@ -2,6 +2,7 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "compare.h"
 #include "overflow.h"
 #include "plot.h"
 #include "view_wide.h"
@@ -9,7 +10,7 @@
 enum {
 	NAME_W = 12, PEAK_W = 14, LEVELS = 8, LOW_WINDOW_H = 22, HIGH_WINDOW_H = 34,
 	FRAME_H = 5, /* the legend, a heading, the gaps' labels, the failures and the time axis */
-	LATENCY_FROM_H = 30, LATENCY_H = 9, RATE_LEAST = 3, RATE_MOST = 10, LABEL_LEAST = 4
+	LATENCY_LEAST = 5, LATENCY_MOST = 9, RATE_LEAST = 3, RATE_MOST = 10, LABEL_LEAST = 4
 };
 
 static const struct {
@@ -275,13 +276,18 @@ struct heights {
 	int nodes, more; /* the nodes that have a row; 1 if a row counts the others */
 };
 
-/* The nodes' rows come first, since they show who has lost service. */
-static struct heights heights_of(const struct plot_window *w, int h)
+/* The nodes' rows come first, since they show who has lost service. A demo's caption can say that instead. */
+static struct heights heights_of(const struct plot_window *w, int h, bool is_demo)
 {
 	int kinds = 0, nodes = w->nodes > 1 ? w->nodes : 0;
 	for (int kind = 0; kind < PLOT_FAULTS; kind++)
 		kinds += w->plot->faults[kind].n > 0;
-	struct heights s = { .latency = h >= LATENCY_FROM_H ? LATENCY_H : 0, .nodes = nodes };
+	int spare = h - FRAME_H - (kinds > 0) - RATE_LEAST;
+	nodes = is_demo && spare - (nodes + 1) < LATENCY_MOST ? 0 : nodes;
+	spare -= nodes + (nodes > 0);
+	struct heights s = { .nodes = nodes };
+	if (spare >= LATENCY_LEAST || is_demo)
+		s.latency = int_max(LATENCY_LEAST, int_min(LATENCY_MOST, spare - 1));
 	int room = h - FRAME_H - s.latency - (nodes > 0);
 	s.merged = kinds > 1 && room - kinds - nodes < RATE_LEAST;
 	room -= s.merged ? 1 : kinds;
@@ -308,7 +314,7 @@ static int draw_totals(const struct canvas *c, int y, int bars_h)
 void view_plot(struct dash *d, struct grid *g, struct rect r)
 {
 	struct canvas c = canvas_of(d, g, (struct rect){ r.x, r.y, r.w - 1, r.h }, d->from_ns, d->to_ns);
-	struct heights s = heights_of(&c.w, r.h);
+	struct heights s = heights_of(&c.w, r.h, d->narration.say);
 	draw_legend(&c, r.x, r.y);
 	int y = draw_faults(&c, r.y + 1, s.merged), first = s.more ? d->node / s.nodes * s.nodes : 0;
 	if (s.latency) {
