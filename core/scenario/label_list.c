@@ -43,13 +43,21 @@ int label_list_check(struct slice list, struct err *e)
 	return 0;
 }
 
+bool label_list_next(struct slice *list, struct slice *name, struct slice *label)
+{
+	if (!list->n)
+		return false;
+	*label = take_until(list, ',');
+	*name = line_trim(take_until(label, '='));
+	*label = label->s ? line_trim(*label) : SLICE_NONE;
+	return true;
+}
+
 struct slice label_list_find(const char *list, struct slice name, const char *otherwise)
 {
-	for (struct slice rest = list && *list ? slice_of(list) : SLICE_NONE; rest.s;) {
-		struct slice label = take_until(&rest, ','), listed = line_trim(take_until(&label, '='));
+	for (struct slice rest = slice_of(list ? list : ""), listed, label; label_list_next(&rest, &listed, &label);)
 		if (slice_is(listed, "*") || slice_eq(listed, name))
-			return label.s ? line_trim(label) : slice_of(otherwise);
-	}
+			return label.s ? label : slice_of(otherwise);
 	return SLICE_NONE;
 }
 

@@ -39,6 +39,8 @@ static void say(struct demo_run *r, bool missed)
 		.note = r->notes, .view = step->view, .messages = step->labels.messages, .cells = step->labels.cells,
 		.timers = step->labels.timers, .finding = r->astray ? (struct script_finding){ 0 } : r->marks.finding,
 		.begin = { r->seen, r->facts.now_ns } });
+	if (!r->marks.finding.subject) /* only a table stays for later captions */
+		r->marks.finding.claims_n = 0;
 }
 
 /* Why the current waits will not be met; NULL: they may be. */

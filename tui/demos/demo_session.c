@@ -9,6 +9,7 @@
 #include "demo.h"
 #include "demo_clock.h"
 #include "demo_place.h"
+#include "excerpt.h"
 #include "store_meta.h"
 
 enum { REAL_TIME_LOOK_MS = 10 };
@@ -137,6 +138,30 @@ int session_finish(struct demo_session *s, struct err *e)
 	return rc == EXIT_PASSED ? stored : rc;
 }
 
+static bool selects_any(struct slice name, struct source *source)
+{
+	struct packet_message packet;
+	const struct event *e;
+	for (uint64_t seq = 1; (e = source_at(source, seq)); seq++)
+		if (e->msg && excerpt_selects(name, source, e, source_packet(source, e, &packet) ? &packet : NULL))
+			return true;
+	return false;
+}
+
+static void warn_of_unused_types(struct demo_session *s)
+{
+	const struct scenario_step *steps = s->run.demo->steps;
+	for (size_t i = 0; i < s->run.demo->steps_n; i++) {
+		const char *list = steps[i].labels.messages;
+		if (!list || (i > 0 && list == steps[i - 1].labels.messages))
+			continue;
+		for (struct slice rest = slice_of(list), name, label; label_list_next(&rest, &name, &label);)
+			if (!slice_is(name, "none") && !selects_any(name, s->source))
+				fprintf(stderr, "warning: `messages:` in step %zu lists \"%.*s\", but the run has no such message\n",
+					i + 1, SLICE_ARG(name));
+	}
+}
+
 int session_play_all(struct demo_session *s, bool check, struct err *e)
 {
 	for (int checked = -1; !s->ended; session_advance(s)) {
@@ -148,6 +173,8 @@ int session_play_all(struct demo_session *s, bool check, struct err *e)
 		if (!session_continues(s))
 			break;
 	}
+	if (check && s->run.phase == DEMO_OVER)
+		warn_of_unused_types(s);
 	return session_finish(s, e);
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "moment.h"
+#include "rows.h"
 #include "run_command.h"
 #include "shorten.h"
 #include "traffic.h"
@@ -108,19 +109,65 @@ static bool is_peer(const struct reader *r, int lane)
 	return lane >= 0 && lane < r->lanes->nodes + SERVICES;
 }
 
+bool excerpt_selects(struct slice name, struct source *s, const struct event *e, const struct packet_message *packet)
+{
+	if (packet && (slice_is(name, "*") || (slice_is(name, "data") && !packet->is_control)))
+		return !packet_message_is_hidden(packet, e);
+	return slice_is(name, "*") || slice_eq(name, source_type(s, e->type)) ||
+		(packet && packet_message_has_type(packet, e, name));
+}
+
+/* The latest listed message of the packet's connection, if that is a call to its sender; otherwise -1. */
+static int call_answered(const struct excerpt *x, const struct event *e, const struct packet_message *packet)
+{
+	for (int i = x->entries - 1; i >= 0 && !packet_message_is_hidden(packet, e); i--) {
+		const struct excerpt_entry *m = &x->entry[i];
+		bool is_opposite = m->src == e->dst && m->dst == e->src;
+		if (m->is_packet && m->ports == packet->ports && (is_opposite || (m->src == e->src && m->dst == e->dst)))
+			return is_opposite && m->is_call && m->fate == MESSAGE_DELIVERED ? i : -1;
+	}
+	return -1;
+}
+
+/* A call brings its reply along, because a reply's type, such as "200 OK", does not say what it answers. */
+static void add_packet(struct reader *r, const struct event *e, const struct packet_message *packet)
+{
+	struct slice rest = slice_of(r->lists->messages), name, label;
+	bool is_listed = false;
+	while (!is_listed && label_list_next(&rest, &name, &label))
+		is_listed = excerpt_selects(name, r->source, e, packet);
+	int call = call_answered(r->x, e, packet);
+	if (!is_listed && call < 0)
+		return;
+	label = is_listed && label.s ? label_of(r, label, source_body(r->source, e)) : slice_of(packet->label);
+	struct excerpt_entry *m = add(r->x, e, EXCERPT_MESSAGE, label);
+	m->is_packet = true;
+	m->is_call = packet->is_from_client;
+	m->sent = call;
+	m->ports = packet->ports;
+	m->tone = call >= 0 ? r->x->entry[call].tone : tone_of(r->x, slice_of(packet->type));
+}
+
 static void add_message(struct reader *r, const struct event *e)
 {
-	struct slice type = source_type(r->source, e->type), label = label_list_find(r->lists->messages, type, "{type}");
-	if (!label.s || slice_is(type, "init") || slice_is(type, "init_ok"))
+	struct slice type = source_type(r->source, e->type);
+	struct slice label = label_list_find(r->lists->messages, type, source_has_packets(r->source) ? "" : "{type}");
+	struct packet_message packet;
+	if (source_packet(r->source, e, &packet)) {
+		add_packet(r, e, &packet);
+	} else if (!label.s || slice_is(type, "init") || slice_is(type, "init_ok")) {
 		return;
-	if (is_peer(r, e->src) && is_peer(r, e->dst)) {
+	} else if (is_peer(r, e->src) && is_peer(r, e->dst)) {
 		struct excerpt_entry *m = add(r->x, e, EXCERPT_MESSAGE, label_of(r, label, e->text));
 		m->tone = tone_of(r->x, slice_of(m->label));
 		m->altered = event_is_lie(e);
 	} else if (is_peer(r, e->src) || is_peer(r, e->dst)) {
 		buf_str(&r->label, is_peer(r, e->src) ? "reply: " : "client: ");
+		if (!label.n)
+			rows_print_body(&r->label, e->text);
 		struct excerpt_entry *c = add(r->x, e, EXCERPT_CLIENT, label_of(r, label, e->text));
 		c->src = c->dst = is_peer(r, e->src) ? e->src : e->dst;
+		c->request = e->request;
 	}
 }
 
@@ -136,11 +183,28 @@ static void add_duplicate(struct reader *r, const struct event *e, struct excerp
 	copy->altered = original.altered;
 }
 
+/* A reply shares the arrow of its call if only the call's arrival came between them, and nothing else has involved
+ * the caller since. Its entry then only counts as a further arrival of the call. */
+static bool join_call(struct excerpt *x, int i)
+{
+	struct excerpt_entry *reply = &x->entry[i];
+	if (!reply->is_packet || reply->sent < 0 || reply->sent != i - 2)
+		return false;
+	for (const struct excerpt_entry *later = reply + 1; later < x->entry + x->entries; later++)
+		if (later->src == reply->dst || (later->kind == EXCERPT_ARRIVAL && later->dst == reply->dst))
+			return false;
+	x->entry[reply->sent].reply = i;
+	reply->kind = EXCERPT_ARRIVAL;
+	return true;
+}
+
 static void end_message(struct reader *r, const struct event *e)
 {
-	bool run_ended = e->kind == EVENT_DROP && e->why == DROP_END;
-	if (run_ended || !label_list_find(r->lists->messages, source_type(r->source, e->type), "").s)
+	struct packet_message packet;
+	if (e->kind == EVENT_DROP && e->why == DROP_END)
 		return;
+	if (e->kind == EVENT_DROP && source_packet(r->source, e, &packet) && packet.is_detail)
+		add_packet(r, e, &packet); /* a detail matters only once it is lost */
 	for (int i = r->x->entries - 1; i >= 0; i--) {
 		struct excerpt_entry *m = &r->x->entry[i];
 		if (m->kind != EXCERPT_MESSAGE || m->id != e->msg)
@@ -152,7 +216,7 @@ static void end_message(struct reader *r, const struct event *e)
 		}
 		m->fate = e->kind == EVENT_RECV ? MESSAGE_DELIVERED : MESSAGE_LOST;
 		m->end_ns = e->t_ns;
-		if (e->kind == EVENT_RECV)
+		if (e->kind == EVENT_RECV && !join_call(r->x, i))
 			add(r->x, e, EXCERPT_ARRIVAL, SLICE(""))->sent = i;
 		return;
 	}

@@ -7,7 +7,7 @@
 #include "label_list.h"
 #include "source.h"
 
-enum { EXCERPT_EVENTS = 4096, EXCERPT_LABEL = 48, EXCERPT_TONES = 32 };
+enum { EXCERPT_EVENTS = 4096, EXCERPT_LABEL = PACKET_LABEL_SIZE, EXCERPT_TONES = 32 };
 
 enum excerpt_kind {
 	EXCERPT_MESSAGE, /* between nodes or services */
@@ -27,7 +27,10 @@ struct excerpt_entry {
 	int64_t t_ns, end_ns; /* end_ns: when a message was delivered or lost */
 	uint64_t seq;
 	uint64_t id;          /* a message's number, or the hash of a cell's name */
-	int sent;             /* ARRIVAL: the index of its message */
+	int sent;             /* ARRIVAL: the index of its message. A packet: that of the call it answers, or -1 */
+	int reply;            /* of a server's call: the index of the reply that shares its arrow; 0: none */
+	uint32_t request;     /* CLIENT: the event of the request that it answers, or 0 */
+	uint32_t ports;       /* of a server's message, as in its packet_message */
 	int16_t src, dst;     /* an entry about one node has it in both */
 	uint8_t kind;         /* enum excerpt_kind */
 	uint8_t fate;         /* enum message_fate */
@@ -35,6 +38,7 @@ struct excerpt_entry {
 	uint8_t tone;         /* the same for equal labels of messages and equal tones of cells; 0: none */
 	bool altered;         /* by a Byzantine node */
 	bool settled;
+	bool is_packet, is_call; /* of a server's message */
 };
 
 struct excerpt {
@@ -48,6 +52,9 @@ struct excerpt {
 /* Reads the events up to and including `last`. */
 void excerpt_read(struct excerpt *, struct source *, const struct label_lists *, uint64_t last);
 void excerpt_done(struct excerpt *);
+/* Whether a name in `messages:` selects the event. Among servers, * is every message that has a row in Flow, and
+ * `data` is every one of those that has a payload. `packet` is NULL for other messages. */
+bool excerpt_selects(struct slice name, struct source *, const struct event *, const struct packet_message *packet);
 /* Appends a label, with the fields of a JSON body. A body that is no valid object has no fields. */
 void excerpt_print_label(struct buf *, struct slice label, struct slice body);
 

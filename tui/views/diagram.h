@@ -24,6 +24,7 @@ struct diagram {
 	int columns, rows;
 	int lane[DIAGRAM_COLUMNS];    /* by column */
 	int column[NODES_MAX + SERVICES]; /* by lane */
+	int *occupants;               /* owned; by row: its number of messages and notes */
 	int first_row;                /* the top row on the screen */
 	int *line;                    /* owned; by row up to `rows`: 0 for the first row, -1 above it */
 };

@@ -1,9 +1,12 @@
 /* diagram_draw.c - draws a sequence diagram: lifelines, then lines, then labels. */
 #include <stdlib.h>
 
+#include "compare.h"
 #include "diagram.h"
 #include "network.h"
 #include "overflow.h"
+#include "text.h"
+#include "view_findings.h"
 
 enum { GAP_MIN = 9, TITLE_MAX_W = 24, ROOMY_H = 20 };
 
@@ -57,15 +60,16 @@ static void draw_title(const struct canvas *c, int lane, int y)
 {
 	struct node_status status = { "", "", LOOK_BLUE };
 	struct buf text = BUF_EMPTY;
-	int w = c->gap - 1 < TITLE_MAX_W ? c->gap - 1 : TITLE_MAX_W;
+	int w = int_min(c->gap - 1, int_max(TITLE_MAX_W, lanes_name_width(c->s->lanes) + 1));
 	struct rect r = { x_of(c, lane) - w / 2, y, w, 1 };
 	if (lane_is_node(c->s->lanes, lane)) {
 		status = node_status(c->s, lane);
 		status.look = *status.sign ? status.look : LOOK_BOLD;
 		grid_spot(c->g, (struct spot){ .r = r, .kind = SPOT_NODE, .value = lane });
 	}
-	buf_printf(&text, "%s%s%s%s%s", lane_name(c->s->lanes, lane), *status.sign ? " " : "", status.sign,
-		*status.word ? " " : "", status.word);
+	buf_printf(&text, "%s%s%s", lane_name(c->s->lanes, lane), *status.sign ? " " : "", status.sign);
+	if (*status.word && (!*status.sign || columns_in(buf_cstr(&text)) + 1 + columns_in(status.word) <= w))
+		buf_printf(&text, " %s", status.word);
 	grid_fill(c->g, r, status.look | LOOK_REVERSE, ' ');
 	overflow_centred(c->g, r.x, y, w, status.look | LOOK_REVERSE | LOOK_STRONG, buf_cstr(&text));
 	buf_done(&text);
@@ -94,11 +98,29 @@ static int64_t step_start_ns(const struct dash *d, const struct excerpt *x)
 	return 0;
 }
 
-/* The label, centred on the columns from `a` to `b`, in either order. */
-static void draw_label(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int y)
+/* The label, centred on the columns from `a` to `b`, in either order. If it does not fit there, and its arrow has the
+ * row to itself, it goes beside the arrow. A reply in the same row follows the label. */
+static void draw_label(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int row)
 {
-	network_draw_label(c->g, (struct rect){ a < b ? a : b, y, abs(b - a) + 1, 1 },
-		message_look(c, m) | LOOK_REVERSE, m->altered ? "! " : "", m->label, "");
+	const char *mark = m->altered ? "! " : "", *reply = m->reply ? c->d->x->entry[m->reply].label : "";
+	int reply_w = m->reply ? network_label_width("> ", reply, "") : 0;
+	int w = network_label_width(mark, m->label, ""), look = message_look(c, m), end = c->r.x + c->r.w;
+	int left = int_min(x_of(c, m->src), x_of(c, m->dst)), right = int_max(x_of(c, m->src), x_of(c, m->dst)) + 1;
+	int left_room = left - c->r.x, right_room = end - right - reply_w;
+	struct rect r = { int_min(a, b), y_of(c, row), abs(b - a) + 1, 1 };
+	if (m->reply && right_room < 0 && w + reply_w <= left_room) {
+		right = left - reply_w;
+		r = (struct rect){ right - w, r.y, w, 1 };
+	} else if (c->d->occupants[row] == 1 && w - 2 > r.w && int_max(left_room, right_room) > r.w) {
+		bool goes_right = w <= right_room || right_room >= left_room;
+		r.w = int_min(w, goes_right ? right_room : left_room);
+		r.x = goes_right ? right : left - r.w;
+	}
+	network_draw_label(c->g, r, look | LOOK_REVERSE, mark, m->label, "");
+	right = int_max(right, r.x + r.w);
+	if (m->reply)
+		network_draw_label(c->g, (struct rect){ right, r.y, int_min(reply_w, end - right), 1 }, look,
+			utf8_or(c->g, "\u2192 ", "> "), reply, "");
 }
 
 static void draw_shaft(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int y)
@@ -158,7 +180,10 @@ static void draw_side(const struct canvas *c, int first, int side)
 	bool within_gap = network_label_width(m->altered ? "! " : "", m->label, "") <= c->gap - 3;
 	if (within_gap) /* beside the first receiver, so that it is not taken for a message to a node in between */
 		from += side * (nearest - 1) * c->gap;
-	draw_label(c, shaft, from + side, within_gap ? from + side * (c->gap - 3) : head_x(c, to[nearest]) - side, y);
+	if (m->reply)
+		draw_head(c, &c->d->x->entry[m->reply], y);
+	draw_label(c, shaft, from + side * (m->reply ? 2 : 1),
+		within_gap ? from + side * (c->gap - 3) : head_x(c, to[nearest]) - side, c->d->place[first].row);
 }
 
 static void draw_slanted_line(const struct canvas *c, int i)
@@ -181,24 +206,30 @@ static void draw_delayed(const struct canvas *c, int i)
 	const struct excerpt_entry *copies[DIAGRAM_COLUMNS];
 	if (!list_copies(c, c->d->place[i].copy_of, side, copies)) {
 		draw_shaft(c, m, from, from + side * lead, y);
-		draw_label(c, m, from + side * lead, from + side * (lead + w - 1), y);
+		draw_label(c, m, from + side * lead, from + side * (lead + w - 1), c->d->place[i].row);
 	}
 	y = y_of(c, c->d->place[i].end_row);
 	draw_shaft(c, m, head, head - side * lead, y);
-	draw_label(c, m, head - side * lead, head - side * (lead + w - 1), y);
+	draw_label(c, m, head - side * lead, head - side * (lead + w - 1), c->d->place[i].end_row);
 	draw_head(c, m, y);
 }
 
 /* --- entries --- */
 
-static void draw_note(const struct canvas *c, const struct excerpt_entry *e, int y)
+/* A note that has its row to itself may be wider than its column. */
+static void draw_note(const struct canvas *c, const struct excerpt_entry *e, int row)
 {
 	static const int life_looks[] = { [LIFE_DOWN] = LOOK_RED, [LIFE_UP] = LOOK_GREEN, [LIFE_PAUSED] = LOOK_YELLOW };
 	int look = e->kind == EXCERPT_LIFE ? life_looks[e->life] | LOOK_REVERSE : e->kind == EXCERPT_TIMER ? LOOK_YELLOW :
 		e->kind == EXCERPT_CLIENT ? LOOK_PLAIN : network_cell_look(e->tone, e->settled);
-	network_draw_label(c->g, (struct rect){ x_of(c, e->src) - (c->gap - 1) / 2, y, c->gap - 1 + c->gap % 2, 1 },
-		look | LOOK_STRONG, e->kind == EXCERPT_MESSAGE ? "to self: " : "", e->label,
-		e->settled ? utf8_or(c->g, " \xe2\x9c\x93", " +") : "");
+	const char *before = e->kind == EXCERPT_MESSAGE ? "to self: " : "";
+	const char *after = e->settled ? utf8_or(c->g, " \xe2\x9c\x93", " +") : "";
+	struct rect r = { x_of(c, e->src) - (c->gap - 1) / 2, y_of(c, row), c->gap - 1 + c->gap % 2, 1 };
+	int w = int_min(network_label_width(before, e->label, after), c->r.w);
+	if (c->d->occupants[row] == 1 && w - 2 > r.w)
+		r = (struct rect){ int_max(c->r.x, int_min(x_of(c, e->src) - w / 2, c->r.x + c->r.w - w)), r.y, w, 1 };
+	look = demo_wrong_reply(c->s->d, e->request) ? LOOK_RED | LOOK_REVERSE : look;
+	network_draw_label(c->g, r, look | LOOK_STRONG, before, e->label, after);
 }
 
 static void draw_links_command(const struct canvas *c, const struct excerpt_entry *e, int y)
@@ -216,7 +247,7 @@ static void draw_entry(const struct canvas *c, int i)
 	if (e->kind == EXCERPT_LINKS) {
 		draw_links_command(c, e, y);
 	} else if (e->src == e->dst) {
-		draw_note(c, e, y);
+		draw_note(c, e, c->d->place[i].row);
 	} else if (c->d->place[i].copy_of == i) {
 		draw_side(c, i, -1);
 		draw_side(c, i, 1);
@@ -246,7 +277,8 @@ bool diagram_draw(struct dash *dash, struct grid *g, struct rect r)
 	int top = r.h >= ROOMY_H ? 3 : 1;
 	struct rect body = { r.x + 1, r.y + top, r.w - 2, r.h - top - (top > 1) };
 	excerpt_read(&x, dash->source, &dash->narration.labels, dash->at);
-	bool fits = diagram_plan(&d, &x, source_lanes(dash->source), body.w / GAP_MIN, body.h);
+	int gap_min = int_max(GAP_MIN, lanes_name_width(source_lanes(dash->source)) + 2); /* no name is cut */
+	bool fits = diagram_plan(&d, &x, source_lanes(dash->source), body.w / gap_min, body.h);
 	if (fits) {
 		cluster_state_init(&s, dash, g);
 		struct canvas c = { &s, g, &d, body, body.w / d.columns, step_start_ns(dash, &x) };

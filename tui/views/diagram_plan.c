@@ -59,6 +59,7 @@ static int take_row(struct packer *p, int column, uint64_t columns)
 	while (p->used[row] & columns)
 		row++;
 	p->used[row] |= columns;
+	p->d->occupants[row]++;
 	p->next_row[column] = row + 1;
 	p->d->rows = row >= p->d->rows ? row + 1 : p->d->rows;
 	return row;
@@ -90,6 +91,7 @@ static void place_arrow(struct packer *p, int i)
 	for (int k = i; k < end; k++)
 		if (d->place[k].copy_of == i)
 			d->place[k].row = row;
+	d->occupants[row] += __builtin_popcountll(receivers) - 1;
 }
 
 /* The label of an arrival is in the gap beside its receiver. */
@@ -184,6 +186,7 @@ bool diagram_plan(struct diagram *d, const struct excerpt *x, const struct lanes
 		return false;
 	size_t most = 2 * (size_t)x->entries + 1;
 	struct packer p = { .d = d, .used = xcalloc(most, sizeof *p.used), .begins_instant = xcalloc(most, sizeof(bool)) };
+	d->occupants = xcalloc(most, sizeof *d->occupants);
 	d->place = xcalloc((size_t)x->entries + 1, sizeof *d->place);
 	for (int i = 0; i < x->entries; i++)
 		d->place[i] = (struct diagram_place){ .row = -1, .end_row = -1, .copy_of = -1 };
@@ -203,6 +206,7 @@ bool diagram_plan(struct diagram *d, const struct excerpt *x, const struct lanes
 void diagram_done(struct diagram *d)
 {
 	free(d->place);
+	free(d->occupants);
 	free(d->line);
 	*d = (struct diagram){ 0 };
 }

@@ -357,6 +357,8 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 	bool own = own_cluster_is_shown(d);
 	if (own)
 		r = view_experiment(d, g, r);
+	if (!whole && d->view != VIEW_CLUSTER && !(is_wide && !graph)) /* the Cluster pane draws them itself */
+		r = view_demo_claims_below(d, g, r);
 	if (has_performance_strip(d, is_wide))
 		r = view_performance_strip(d, g, r);
 	if (own && d->view == VIEW_CLUSTER && !d->inspector) {

@@ -217,6 +217,7 @@ static bool draw_message(const struct cluster_state *s, const struct network_lay
 	struct path p = network_path(l, m->src, m->dst);
 	bool lost = m->fate == MESSAGE_LOST || link_is_blocked(s->moment, m->src, m->dst);
 	int w = network_label_width(m->altered ? "! " : "", m->label, "") + 2;
+	w = m->is_packet && w > CARD_MAX_W ? CARD_MAX_W : w;
 	int look = (lost ? LOOK_RED | LOOK_STRONG : network_message_look(m)) | LOOK_REVERSE;
 	double ideal = fmin(*limit, 0.15 + (lost ? 0.3 : 0.6) * fmin(progress(s, m), 1));
 	for (int shift = 0; shift <= 2 * SHIFT_MAX; shift++)

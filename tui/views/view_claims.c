@@ -34,15 +34,16 @@ static size_t steps_reached(const struct narration *n)
 	return n->script && n->step > 0 && (size_t)n->step <= n->script->steps_n ? (size_t)n->step : 0;
 }
 
-/* While a step plays, or off the script, the list of requests matters more. */
-static struct claim_table table_of_caption(const struct dash *d, int columns)
+/* While a step plays, or off the script, the list of requests matters more. That list also explains a wrong reply
+ * that has no subject, so only views without it make a table for one. */
+static struct claim_table table_of_caption(const struct dash *d, int columns, bool lists_requests)
 {
 	struct claim_table t = { .kind = "", .name = "" };
 	size_t step = steps_reached(&d->narration);
 	const struct script_finding *f = step ? &d->narration.script->steps[step - 1].finding : NULL;
-	if (!f || !f->subject || !d->narration.gate || d->narration.branch)
+	if (!f || !d->narration.gate || d->narration.branch || (!f->subject && (lists_requests || !f->claims->is_wrong)))
 		return t;
-	t.kind = f->subject;
+	t.kind = f->subject ? f->subject : "A wrong reply";
 	for (const struct script_claim *claim = f->claims; claim < f->claims + f->claims_n; claim++) {
 		t.cell[t.cells] = (struct claim_cell){ .node = claim->who, .is_wrong = claim->is_wrong };
 		snprintf(t.cell[t.cells++].says, CLAIM_BYTES, "%s", claim->says);
@@ -53,17 +54,28 @@ static struct claim_table table_of_caption(const struct dash *d, int columns)
 
 int view_demo_claims_lines(const struct dash *d, int columns)
 {
-	struct claim_table t = table_of_caption(d, columns);
+	struct claim_table t = table_of_caption(d, columns, true);
 	return t.cells ? 1 + t.lines : 0;
 }
 
 void view_demo_claims(const struct dash *d, struct grid *g, struct rect r)
 {
-	struct claim_table t = table_of_caption(d, r.w);
+	struct claim_table t = table_of_caption(d, r.w, true);
 	int pitch = r.h > 2 * t.lines ? 2 : 1;
 	int spare = r.h - 1 - pitch * t.lines > 0;
 	if (t.cells)
 		view_claims(g, (struct rect){ r.x, r.y + spare, r.w, r.h - spare }, &t, pitch);
+}
+
+struct rect view_demo_claims_below(const struct dash *d, struct grid *g, struct rect r)
+{
+	struct claim_table t = table_of_caption(d, r.w - 2, false);
+	int lines = 1 + t.lines;
+	if (!t.cells || 2 * lines > r.h)
+		return r;
+	r.h -= lines;
+	view_claims(g, (struct rect){ r.x + 1, r.y + r.h, r.w - 2, lines }, &t, 1);
+	return r;
 }
 
 const char *demo_wrong_reply(const struct dash *d, uint64_t request)

@@ -99,17 +99,6 @@ static bool has_reached_failure(struct dash *d)
 	return d->at >= (failure->evidence[0] ? observed_failure_last(failure) : dash_last_activity(d));
 }
 
-/* The table of nodes has its own place for them. */
-static struct rect above_claims(struct dash *d, struct grid *g, struct rect r)
-{
-	int lines = view_demo_claims_lines(d, r.w - 2);
-	if (!lines || 2 * lines > r.h)
-		return r;
-	r.h -= lines;
-	view_demo_claims(d, g, (struct rect){ r.x + 1, r.y + r.h, r.w - 2, lines });
-	return r;
-}
-
 /* Tables draw a line between the sides of a partition, and drawings name them at the top. Other cuts need the matrix.
  * Only a live run has a list of events, so elsewhere the status line still names the cuts. */
 static struct rect beside_links(struct dash *d, struct grid *g, struct rect r, enum cluster_picture picture)
@@ -136,7 +125,7 @@ static void draw_cluster(struct dash *d, struct grid *g, struct rect r)
 		picture = CLUSTER_BOARD;
 	if (picture != CLUSTER_BOARD) {
 		d->board = (struct board_window){ 0 };
-		r = above_claims(d, g, r);
+		r = view_demo_claims_below(d, g, r); /* the table of nodes has its own place for them */
 	}
 	r = beside_links(d, g, r, picture);
 	struct rect clip = grid_clip(g, r);

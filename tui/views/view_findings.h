@@ -18,6 +18,8 @@ void view_claims(struct grid *, struct rect, const struct claim_table *, int pit
 /* The lines that the table of the demo's current caption needs; 0 if it has none. */
 int view_demo_claims_lines(const struct dash *, int columns);
 void view_demo_claims(const struct dash *, struct grid *, struct rect);
+/* Draws the table at the bottom of a view that does not list the requests. Returns what it leaves. */
+struct rect view_demo_claims_below(const struct dash *, struct grid *, struct rect);
 /* Why the demo has called the reply to this request wrong, up to its current step; or NULL. Borrowed from the demo. */
 const char *demo_wrong_reply(const struct dash *, uint64_t request);
 

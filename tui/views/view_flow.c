@@ -6,6 +6,7 @@
 #include "overflow.h"
 #include "rows.h"
 #include "view_controls.h"
+#include "view_findings.h"
 #include "view_list.h"
 
 enum { BODY_LINES = 3 };
@@ -138,6 +139,8 @@ static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct list
 		rows_print(&text, &rows, e, source_is_evidence(d->source, e->seq));
 		text.n -= text.n > 0;
 		grid_styled(g, r.x + 1, r.y + i, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));
+		if (e->kind == EVENT_REPLY && demo_wrong_reply(d, e->request))
+			grid_look(g, (struct rect){ r.x + 1, r.y + i, r.w - 1, 1 }, LOOK_RED | LOOK_STRONG);
 		before = w->row[i];
 	}
 	buf_done(&text);
