@@ -282,7 +282,7 @@ static struct heights heights_of(const struct plot_window *w, int h, bool is_dem
 	int kinds = 0, nodes = w->nodes > 1 ? w->nodes : 0;
 	for (int kind = 0; kind < PLOT_FAULTS; kind++)
 		kinds += w->plot->faults[kind].n > 0;
-	int spare = h - FRAME_H - (kinds > 0) - RATE_LEAST;
+	int spare = h - FRAME_H - kinds - RATE_LEAST;
 	nodes = is_demo && spare - (nodes + 1) < LATENCY_MOST ? 0 : nodes;
 	spare -= nodes + (nodes > 0);
 	struct heights s = { .nodes = nodes };
