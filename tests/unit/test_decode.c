@@ -147,6 +147,73 @@ static void test_a_compressed_message_is_read_only_with_its_history(void **state
 	assert_string_equal(say(1, hello, 0), "Hello");
 }
 
+/* The large message is stored blocks, of which the last has "Hello". The next message refers to that text. */
+static void test_a_large_compressed_message_keeps_the_history(void **state)
+{
+	(void)state;
+	enum { BLOCKS = 40, BLOCK = 50000, PACKET = 1448 };
+	const struct slice last_block = SLICE("\0\5\0\xfa\xff" "Hello" "\0");
+	struct buf frame = BUF_EMPTY;
+	size_t length = BLOCKS * (5 + BLOCK) + last_block.n;
+	buf_slice(&frame, SLICE("\xc1\x7f\0\0\0\0\0"));
+	buf_add(&frame, (char[]){ (char)(length >> 16), (char)(length >> 8), (char)length }, 3);
+	for (int i = 0; i < BLOCKS; i++) {
+		buf_slice(&frame, SLICE("\0\x50\xc3\xaf\x3c"));
+		buf_printf(&frame, "%-*s", BLOCK, "snapshot");
+	}
+	buf_slice(&frame, last_block);
+	say(1, SLICE("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n"), 0);
+	struct decoded d = { 0 };
+	for (struct slice rest = buf_as_slice(&frame); rest.n; rest = payload_skip(rest, PACKET))
+		conversation_read(&talk, 1, (struct slice){ rest.s, rest.n < PACKET ? rest.n : PACKET }, 0, &d);
+	assert_string_equal(d.name, "snapshot");
+	assert_string_equal(say(1, SLICE("\xc1\5\xf2\0\x11\0\0"), 0), "Hello");
+	buf_done(&frame);
+}
+
+static void test_goaway_fails_the_calls_after_its_last_stream(void **state)
+{
+	(void)state;
+#define GOAWAY(last_stream) "\0\0\x08\7\0\0\0\0\0" last_stream "\0\0\0\0"
+	say(0, SLICE(SETTINGS NEW_CALL("\1", "/R/Vote") NEW_CALL("\3", "/R/Read") NEW_CALL("\5", "/R/Ping")), 0);
+	assert_string_equal(say(0, SLICE(GOAWAY("\0\0\0\0")), 0), ""); /* the client's is about pushed streams */
+	assert_string_equal(say(1, SLICE(GOAWAY("\x7f\xff\xff\xff")), 0), "");
+	assert_string_equal(say(1, SLICE(GOAWAY("\0\0\0\1")), 0), "Read error GOAWAY; Ping error GOAWAY");
+	assert_string_equal(say(1, SLICE(GOAWAY("\0\0\0\1") MESSAGE("\1")), 0), "Vote reply 1=2");
+}
+
+static void test_look_alikes_are_neither_postgres_nor_nats(void **state)
+{
+	const struct slice packets[] = {
+		SLICE("PING\r\n"), SLICE("+OK\r\n"), SLICE("-ERR unknown command\r\n"), SLICE("PUB news 2\r\nhi\r\n"),
+		SLICE("CONNECT {\"node\":1}\n"), SLICE("INFO replication\r\n"),
+		SLICE("\0\0\0\x0e\0\3\0\0\0\0\0\1\0\0\0\0\0\0"), /* Kafka's Metadata request begins as a login does */
+	};
+	for (size_t i = 0; i < ARRAY_LEN(packets); i++, forget(state)) {
+		say(0, packets[i], 0);
+		assert_null(talk.framing);
+	}
+}
+
+static void test_a_missed_statement_is_not_guessed(void **state)
+{
+	(void)state;
+	const struct slice bind = SLICE("B\0\0\0\x0c\0\0\0\0\0\0\0\0" "S\0\0\0\4");
+	say(0, SLICE("P\0\0\0\x0d\0BEGIN\0\0\0" "S\0\0\0\4"), 0);
+	assert_string_equal(say(0, bind, 0), "BEGIN");
+	say(0, SLICE(""), 20);
+	assert_string_equal(say(0, bind, 0), "EXECUTE unnamed statement");
+}
+
+static void test_nats_routes_name_subjects_without_accounts(void **state)
+{
+	(void)state;
+	say(0, SLICE("INFO {\"server_id\":\"A\"}\r\n"), 0);
+	assert_string_equal(say(0, SLICE("RS+ $G placed\r\nRMSG $G placed + inbox workers 1\r\n7\r\n"), 0), "MSG placed 7");
+	assert_string_equal(say(0, SLICE("HMSG $G placed 12 13\r\nNATS/1.0\r\n\r\n8\r\n"), 0), "MSG placed 8");
+	assert_string_equal(say(0, SLICE("RMSG $G $JS.ACK.hub.hash.shop.mail.1.9.9.5.0 0\r\n\r\n"), 0), "+ACK shop seq=9");
+}
+
 /* The block first enlarges the table to 64 kB, and then has 21,000 bytes of metadata before the path. */
 static void test_large_headers_keep_their_names(void **state)
 {
@@ -208,6 +275,11 @@ int main(void)
 		cmocka_unit_test_teardown(test_a_stream_is_shown_before_it_ends, forget),
 		cmocka_unit_test_teardown(test_a_body_without_a_length_ends_with_its_connection, forget),
 		cmocka_unit_test_teardown(test_a_compressed_message_is_read_only_with_its_history, forget),
+		cmocka_unit_test_teardown(test_a_large_compressed_message_keeps_the_history, forget),
+		cmocka_unit_test_teardown(test_goaway_fails_the_calls_after_its_last_stream, forget),
+		cmocka_unit_test_teardown(test_look_alikes_are_neither_postgres_nor_nats, forget),
+		cmocka_unit_test_teardown(test_a_missed_statement_is_not_guessed, forget),
+		cmocka_unit_test_teardown(test_nats_routes_name_subjects_without_accounts, forget),
 		cmocka_unit_test_teardown(test_large_headers_keep_their_names, forget),
 		cmocka_unit_test_teardown(test_an_endless_message_is_not_buffered, forget),
 		cmocka_unit_test_teardown(test_encrypted_bytes_get_no_name, forget),

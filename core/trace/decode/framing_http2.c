@@ -366,6 +366,18 @@ static void h2_take_reset(struct reading *r, struct h2_stream *s, struct slice c
 	s->last_use = 0;
 }
 
+/* The server will not process the calls after the last stream that its GOAWAY names (RFC 9113, section 6.8). */
+static void h2_take_goaway(struct reading *r, struct slice content)
+{
+	struct http2 *h = r->state;
+	uint64_t last = content.n >= 4 ? big_endian_at(content.s, 4) & INT32_MAX : INT32_MAX;
+	for (size_t i = 0; i < h->streams; i++)
+		if (h->stream[i].id > last && h->stream[i].last_use && h->stream[i].client_side == !r->side) {
+			h2_report(r, &h->stream[i], "error", SLICE("GOAWAY"));
+			h->stream[i].last_use = 0;
+		}
+}
+
 static void h2_end_direction(struct reading *r, struct h2_stream *s)
 {
 	struct h2_direction *d = &s->from[r->side];
@@ -405,6 +417,8 @@ static void http2_take(struct reading *r, struct unit u)
 	struct h2_frame f = h2_frame_at(u.start.s); /* the preface reads as a frame of an unknown type */
 	if (f.type == H2_DATA || f.type == H2_HEADERS || f.type == H2_CONTINUATION || f.type == H2_RST_STREAM)
 		h2_take_stream_frame(r, f, u.start);
+	else if (f.type == H2_GOAWAY)
+		h2_take_goaway(r, payload_skip(u.start, H2_HEADER_BYTES));
 	else if (f.type == H2_PUSH_PROMISE)
 		hpack_forget(&((struct http2 *)r->state)->hpack[r->side]);
 	if (!r->out->text[0])

@@ -126,7 +126,7 @@ static struct slice pg_take_request(struct postgres *pg, char type, struct slice
 		const struct pg_statement *s = pg_statement_of(pg, name);
 		pg_print_sql(text, buf_as_slice(&s->sql), body, buf_as_slice(&s->parameter_types));
 		if (!text->n)
-			buf_printf(text, "EXECUTE %.*s", SLICE_ARG(name));
+			buf_printf(text, "EXECUTE %.*s", SLICE_ARG(name.n ? name : SLICE("unnamed statement")));
 	} else if (type == 'p' || type == 'X') {
 		buf_str(text, type == 'p' ? "credentials (hidden)" : "log out");
 	} else {

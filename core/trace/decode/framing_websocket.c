@@ -6,7 +6,7 @@
 enum ws_opcode { WS_CONTINUATION, WS_TEXT, WS_BINARY, WS_CLOSE = 8, WS_PING, WS_PONG };
 enum { WS_FINAL = 0x80, WS_COMPRESSED = 0x40, WS_RESERVED = 0x30, WS_OPCODE = 0x0f, WS_MASKED = 0x80 };
 enum { WS_LENGTH_16 = 126, WS_LENGTH_64 = 127, WS_MASK_BYTES = 4, WS_CODE_BYTES = 2 };
-enum { WS_NORMAL_CLOSURE = 1000, WS_GOING_AWAY = 1001 };
+enum { WS_NORMAL_CLOSURE = 1000, WS_GOING_AWAY = 1001, WS_COMPRESSED_KEPT_MAX = 4 << 20 };
 
 struct ws_frame {
 	uint8_t flags, opcode;
@@ -74,10 +74,11 @@ static bool websocket_recognizes(const struct reading *r, struct slice s)
 
 static int64_t websocket_measure(struct reading *r, struct slice s)
 {
-	(void)r;
 	struct ws_frame f = ws_frame_at(s);
 	if (!f.header)
 		return UNIT_INCOMPLETE;
+	if ((f.flags & WS_COMPRESSED) || ws_side_of(r)->is_compressed) /* later messages may depend on every byte */
+		r->kept_max = WS_COMPRESSED_KEPT_MAX;
 	return ws_is_valid(f) ? (int64_t)(f.header + f.length) : UNIT_INVALID;
 }
 
@@ -172,7 +173,7 @@ static void websocket_take(struct reading *r, struct unit u)
 {
 	struct ws_frame f = ws_frame_at(u.start);
 	struct buf unmasked = BUF_EMPTY;
-	struct unit payload = ws_unmask(&unmasked, f, u.start, UNIT_KEPT_MAX);
+	struct unit payload = ws_unmask(&unmasked, f, u.start, u.start.n);
 	if (f.opcode == WS_CLOSE)
 		ws_take_close(r, payload.start);
 	else if (f.opcode > WS_CLOSE)

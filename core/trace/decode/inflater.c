@@ -10,7 +10,7 @@
 
 #define ZLIB_FUNCTIONS(X) X(inflateInit2_) X(inflate) X(inflateEnd)
 
-enum { OUTPUT_MAX = 1 << 20 /* of one call */ };
+enum { OUTPUT_MAX = 64 << 20 /* of one call */ };
 
 static struct {
 	ZLIB_FUNCTIONS(LIBRARY_MEMBER)
