@@ -29,6 +29,7 @@ install: $(BUILD)/dlab $(RECORDINGS) ## install dlab in DESTDIR/PREFIX (default:
 	$(if $(AGENT_CONTEXT),install -D -m 644 -t $(LIB_DIR) $(AGENT_CONTEXT))
 	rm -rf $(SHARE_DIR)/stages $(SHARE_DIR)/core/sdk
 	cp -R stages $(SHARE_DIR)/stages
+	$(if $(REFERENCES),,rm -rf $(SHARE_DIR)/stages/*/case-studies/*/solution)
 	cp -R core/sdk $(SHARE_DIR)/core/sdk
 	rm -rf $(SHARE_DIR)/solutions $(SHARE_DIR)/tests $(SHARE_DIR)/docker $(SHARE_DIR)/recordings
 	$(if $(RECORDINGS),install -D -m 644 -t $(SHARE_DIR)/recordings $(RECORDINGS))

@@ -34,6 +34,11 @@ def last_passing_test(study):
     return [row.test for row in rows(study) if row.passing_seeds][-1]
 
 
+def solution_words(study):
+    """What `dlab test` needs at its end to run the solution of the study's exercise, if it has one."""
+    return ["--", FOLDER / study / "solution/python"] if lab_values(study, "exercise") else []
+
+
 def lab_values(study, key):
     return re.findall(rf"^{key}: (.*)", (FOLDER / study / "lab.txt").read_text(), re.M)
 

@@ -10,6 +10,8 @@ A new study needs its folder, and in case-studies.txt a row for each of its test
     STUDY  TEST  ci|soak  passes N seeds, unless: TEXT      skipped if an old server logs TEXT and does not start
     STUDY  demo  ci       plays                 optional: CI plays the demo too
 
+In a study with an exercise, `fails` is about the code that the learner gets, and `passes` about the solution.
+
 Without DLAB_SOAK=1, only the `ci` rows and the recordings are checked. With it, every demo plays, each failure must
 repeat its trace ten times alone and ten times beside busy loops, and nothing may be left after a run or Ctrl-C.
 """
@@ -24,7 +26,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from case_studies import FOLDER, NAMES, lab_values, last_passing_test, missing_packages, needs, rows
+from case_studies import FOLDER, NAMES, lab_values, last_passing_test, missing_packages, needs, rows, solution_words
 from harness import DLAB, ROOT, SOAK, dlab, run, tally
 
 REPEATS = 10
@@ -49,7 +51,7 @@ def runs(row, *options, status):
 
 def passes(row):
     seeds = row.passing_seeds if SOAK else 1
-    assert len(runs(row, "--seeds", seeds, status=0)) == seeds
+    assert len(runs(row, "--seeds", seeds, *solution_words(row.study), status=0)) == seeds
 
 
 def fails(row):
@@ -95,13 +97,13 @@ def leftovers(study, how):
         raise unittest.SkipTest("needs the right to create namespaces")
     output = run(*UNSHARE, sys.executable, ROOT / "tests/cli/leftovers.py", how,
                  DLAB, "test", study, "-t", last_passing_test(study), "-j", "1",
-                 "--seeds", 1 if how == "finish" else 20)
+                 "--seeds", 1 if how == "finish" else 20, *solution_words(study))
     assert not output.stdout, output.stdout
 
 
 def is_complete(study):
-    assert sorted(row.test for row in rows(study) if row.test != "demo") == sorted(lab_values(study, "test")), \
-        "case-studies.txt needs one row for each test"
+    assert {row.test for row in rows(study)} - {"demo"} == set(lab_values(study, "test")), \
+        "case-studies.txt needs a row for each test"
     assert f"case-studies/{study}/guide.md" in (FOLDER.parent / "README.md").read_text()
     assert study not in dlab("list").split()
     lesson = dlab("guide", study).unwrapped

@@ -41,6 +41,8 @@ holds 'it is built without the solutions' make -s -C "$root" deb SOLUTIONS=no
 cp "$deb" students.deb
 dpkg-deb -x students.deb students
 holds 'which are not in it' test ! -e students/usr/share/dlab/solutions -a ! -e students/usr/share/dlab/tests
+exercise=students/usr/share/dlab/stages/08-real-world/case-studies/storefront
+holds 'an exercise has its code, but not its solution' test -e "$exercise/services/web.py" -a ! -e "$exercise/solution"
 names_no_folder() { ! grep -rlF "$root" students; }
 holds 'its recordings do not name the folder where it was built' names_no_folder
 plays() { students/usr/bin/dlab demo "$1" --plain < /dev/null | grep 'The end'; }

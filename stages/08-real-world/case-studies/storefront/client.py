@@ -33,10 +33,9 @@ def http(path: str, timeout: float = TIMEOUT, **fields: int) -> Body:
         status = server.line().partition(" ")[2]
         text = server.input.read().partition(b"\r\n\r\n")[2]
     try:
-        reply = json.loads(text)
-    except ValueError:
-        reply = None
-    reply = reply if isinstance(reply, dict) else {}
+        reply: Body = dict(json.loads(text))
+    except (TypeError, ValueError):  # such as nginx's own error page
+        reply = {}
     if not status.startswith("200"):
         raise Error(13, str(reply.get("error", status)))
     return reply

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Starts nginx, which passes every request on to the web server.
 set -e
-cd "$DLAB_DATA_DIR"
+mkdir -p "$DLAB_DATA_DIR/nginx"
+cd "$DLAB_DATA_DIR/nginx"
 cat >nginx.conf <<END
 daemon off;
 master_process off;

@@ -1,5 +1,5 @@
 """The web server: it shows the price of tea, changes it, and passes purchases on to the order service."""
-import redis
+import redis  # type: ignore
 
 from plumbing import Body, address, call, serve, sql
 

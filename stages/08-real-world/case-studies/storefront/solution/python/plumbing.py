@@ -2,6 +2,8 @@
 
 A failure of another machine raises Unavailable. Any other exception is a bug, and ends the service with a traceback.
 """
+from __future__ import annotations
+
 import inspect
 import json
 import os
@@ -18,7 +20,7 @@ from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import Any, NoReturn
 
-import psycopg2
+import psycopg2  # type: ignore
 
 Body = dict[str, Any]
 Rows = list[tuple[Any, ...]]
@@ -110,7 +112,7 @@ def serve(routes: dict[str, Callable[..., Body]], workers: int) -> None:
 def arguments(function: Callable[..., Body], data: bytes) -> Body:
     fields: Body = json.loads(data or "{}")
     for name, value in inspect.signature(function).bind(**fields).arguments.items():
-        if function.__annotations__.get(name) is int and type(value) is not int:
+        if function.__annotations__.get(name) in (int, "int") and type(value) is not int:
             raise TypeError(f"{name} must be an integer")
     return fields
 

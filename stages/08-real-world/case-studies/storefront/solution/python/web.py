@@ -2,7 +2,7 @@
 import threading
 import time
 
-import redis
+import redis  # type: ignore
 
 from plumbing import Body, Unavailable, address, call, serve, sql
 
