@@ -150,7 +150,9 @@ class Storm:
         return draw.rng.choices([buy(draw.unique), PRICE, reprice(FIRST_PRICE + draw.unique)], [5, 3, 2])[0]
 
     def after(self, op: Operation) -> FollowUp | None:
-        return FollowUp(op.request, 100) if op.type == "buy" and not op.ok and self.rng.random() < 0.5 else None
+        if op.type == "buy" and not op.ok and self.rng.random() < 0.5:
+            return FollowUp(buy(op.request["order"]), 100)
+        return None
 
     def check(self, books: Books) -> None:
         books.check_honest()
