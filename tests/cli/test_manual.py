@@ -222,7 +222,7 @@ class Glossary(unittest.TestCase):
         entries = re.findall(r"^- \*\*(.*?)\*\* \(`(.*?)`\)", (MANUAL / "glossary.md").read_text(), re.M)
         self.assertTrue(entries)
         for term, lab in entries:
-            guide, = [*ROOT.glob(f"stages/*/{lab}/guide.md"), *ROOT.glob(f"stages/??-{lab}/README.md")]
+            guide, = [*ROOT.glob(f"stages/**/{lab}/guide.md"), *ROOT.glob(f"stages/??-{lab}/README.md")]
             text = one_line(re.sub(r"[*-]", " ", guide.read_text()))
             names = re.findall(r"[^ ()][^()]*[^ ()]", term.replace("-", " "))  # a name, and its alias in parentheses
             with self.subTest(term):
