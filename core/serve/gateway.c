@@ -11,17 +11,20 @@ enum { SESSION_BYTES = 100 }; /* room for the fields that the client adds */
 
 /* --- who may ask --- */
 
-/* Any port is accepted, because a tunnel may forward a different one. */
+/* A name that begins with a dot stands for all below it. Any port is accepted, because a tunnel may change it. */
+static bool host_is(const char *host, const char *name)
+{
+	const char *at = strcasestr(host, name), *port = at ? at + strlen(name) : NULL;
+	if (!at || (at != host && *name != '.'))
+		return false;
+	return !*port || (*port == ':' && !port[1 + strspn(port + 1, "0123456789")]);
+}
+
+/* No website can own a name below .localhost, and so none can rebind it (RFC 6761, section 6.3). */
 static bool is_loopback_host(const char *host)
 {
-	static const char *const names[] = { "localhost", "127.0.0.1", "[::1]" };
-	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-		if (strncasecmp(host, names[i], strlen(names[i])) != 0)
-			continue;
-		const char *port = host + strlen(names[i]);
-		return !*port || (*port == ':' && !port[1 + strspn(port + 1, "0123456789")]);
-	}
-	return false;
+	return host_is(host, "localhost") || host_is(host, ".localhost") || host_is(host, "127.0.0.1") ||
+		host_is(host, "[::1]");
 }
 
 static const char *authority_of(const char *url)
@@ -37,10 +40,12 @@ static const char *local_name(const struct gateway *g, const char *name)
 	return is_forwarded && !is_loopback_host(name) ? g->local_host : name;
 }
 
-/* A page that this machine serves, on any port, such as the learner's own front end. */
+/* A page that this machine serves, on any port, such as the learner's own front end. 0.0.0.0 and [::] are
+ * accepted only here, and not as the Host: browsers let websites reach them, and then omit Sec-Fetch-Site. */
 static bool is_local_origin(const struct gateway *g, const char *origin)
 {
-	return origin && is_loopback_host(local_name(g, authority_of(origin)));
+	const char *host = local_name(g, authority_of(origin));
+	return is_loopback_host(host) || host_is(host, "0.0.0.0") || host_is(host, "[::]");
 }
 
 /* A browser sends no Origin when a page embeds an image or a script. A link to the index is harmless. */
@@ -59,7 +64,7 @@ static int check_sender(struct gateway *g, const struct http_request *r, struct 
 	if (origin && !r->allowed_origin && !g->refused_origin)
 		g->refused_origin = xstrdup(origin);
 	if (!r->host || !is_loopback_host(local_name(g, r->host)))
-		return err_set(e, "the Host header must be localhost or 127.0.0.1");
+		return err_set(e, "send requests to localhost or 127.0.0.1; any other Host header is refused");
 	return is_from_other_site(r) ? err_set(e, "requests from a web page that is not on localhost are refused") : 0;
 }
 
@@ -230,10 +235,11 @@ static void close_ipv6_listener(const struct gateway *g)
 		close(g->ipv6_listener);
 }
 
-struct gateway *gateway_open(struct live_commands *commands, int listener, bool is_shared, struct err *e)
+struct gateway *gateway_open(struct live_commands *commands, int listener, const struct serve_options *o,
+	struct err *e)
 {
 	struct gateway *g = xcalloc(1, sizeof *g);
-	g->ipv6_listener = listener_open_ipv6(listener_port(listener));
+	g->ipv6_listener = o->address ? -1 : listener_open_ipv6(listener_port(listener));
 	g->server = http_server_open(listener, g->ipv6_listener, admit_request, g, e);
 	if (!g->server) {
 		close_ipv6_listener(g);
@@ -244,7 +250,7 @@ struct gateway *gateway_open(struct live_commands *commands, int listener, bool 
 	g->forwarded_url = listener_forwarded_url(listener_port(listener));
 	served_requests_init(&g->requests, commands);
 	g->client = cluster_client_new(&g->requests);
-	g->audience = audience_new(&g->requests, g->client, is_shared);
+	g->audience = audience_new(&g->requests, g->client, o->is_shared);
 	return g;
 }
 

@@ -17,7 +17,7 @@ struct gateway {
 };
 
 /* Once the nodes are ready. The listening socket is borrowed. NULL and an error. */
-struct gateway *gateway_open(struct live_commands *, int listener, bool is_shared, struct err *);
+struct gateway *gateway_open(struct live_commands *, int listener, const struct serve_options *, struct err *);
 /* Passes on requests and replies, without waiting. True if it must be called again immediately. */
 bool gateway_step(struct gateway *);
 /* Answers the pending requests. The run may be over already, and must not go on. The gateway may be NULL. */

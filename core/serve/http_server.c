@@ -198,8 +198,10 @@ uint64_t http_peer(const struct http_request *r)
 {
 	const struct http_connection *c = (const struct http_connection *)r;
 	const void *address = mhd.MHD_get_connection_info(c->handle, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
-	const struct sockaddr_in *ipv4 = address; /* the only IPv6 peer is ::1 */
-	return rng_derive((uintptr_t)c->server, ipv4->sin_family == AF_INET ? ipv4->sin_addr.s_addr : 0);
+	const struct sockaddr_in *ipv4 = address;
+	const struct sockaddr_in6 *ipv6 = address;
+	return ipv4->sin_family == AF_INET ? rng_derive((uintptr_t)c->server, ipv4->sin_addr.s_addr) :
+		hash_bytes((uintptr_t)c->server, &ipv6->sin6_addr, sizeof ipv6->sin6_addr);
 }
 
 void http_respond(struct http_request *r, int status, const char *content_type, struct slice body,

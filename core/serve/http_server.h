@@ -52,7 +52,7 @@ void http_respond(struct http_request *, int status, const char *content_type, s
  * keeps the socket, and its runs take turns with it, so the port never changes or refuses a connection. */
 
 /* In the dashboard, before it starts a served run: creates the socket that its runs will bind. */
-void listener_share_with_children(void);
+void listener_share_with_children(const char *address_or_null);
 /* Frees the port. It does nothing if there is no such socket. */
 void listener_stop_sharing(void);
 /* This process is a run of a dashboard. */
@@ -64,7 +64,7 @@ int listener_open_loopback(int port, struct err *);
 /* The same port on ::1, which some clients take for localhost. It belongs to this run. -1 if the machine has no such
  * address, or if the port is in use, which it prints. */
 int listener_open_ipv6(int port);
-/* The same for an IPv4 address that the user has chosen. -1: errno says why. */
+/* The same for an IP address that the user has chosen. -1: errno says why. */
 int listener_open_at(const char *address, int port);
 int listener_port(int listener);
 /* Where a browser outside the course container or the codespace finds this port. NULL if the port is not forwarded, or

@@ -13,9 +13,9 @@
 
 enum { CONTAINER_PORTS = 10 }; /* docker/lab/hub relays this many, from the default port on */
 
-static int new_socket(void)
+static int new_socket(const char *address)
 {
-	return socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+	return socket(address && strchr(address, ':') ? AF_INET6 : AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
 }
 
 static int shared_socket(void)
@@ -39,9 +39,9 @@ void listener_stop_sharing(void)
 	unsetenv(SOCKET_VARIABLE);
 }
 
-void listener_share_with_children(void)
+void listener_share_with_children(const char *address)
 {
-	char *number = xasprintf("%d", new_socket()); /* the run reports a failure */
+	char *number = xasprintf("%d", new_socket(address)); /* the run reports a failure */
 	setenv(SOCKET_VARIABLE, number, 1);
 	free(number);
 }
@@ -66,69 +66,60 @@ char *listener_forwarded_url(int port)
 	return xasprintf("http://localhost:%ld", strtol(first, NULL, 10) + offset);
 }
 
-static int bind_and_listen(int fd, const struct serve_options *o, struct err *e)
+/* A dashboard's socket may be listening already. Closes the socket if it fails; errno then says why. */
+static int listen_with(int fd, const char *address, int port)
 {
-	const struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons((uint16_t)o->port),
-		.sin_addr.s_addr = htonl(o->is_shared ? INADDR_ANY : INADDR_LOOPBACK) };
-	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
-	if (bind(fd, (const struct sockaddr *)&address, sizeof address) == 0 && listen(fd, SOMAXCONN) == 0)
-		return 0;
-	if (errno == EADDRINUSE)
-		return err_set(e, "port %d is already in use; choose another one with --port", (int)o->port);
-	return err_set(e, "cannot listen on port %d (%s); choose another one with --port", (int)o->port, strerror(errno));
-}
-
-/* Closes the socket if it fails. */
-static int listen_with(int fd, const struct serve_options *o, struct err *e)
-{
-	if (fd < 0 || fcntl(fd, F_SETFD, FD_CLOEXEC) != 0)
-		return err_errno(e, "cannot create a socket");
-	if (listener_port(fd) != 0 || bind_and_listen(fd, o, e) == 0)
+	struct sockaddr_in ipv4 = { .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
+	struct sockaddr_in6 ipv6 = { .sin6_family = AF_INET6, .sin6_port = ipv4.sin_port };
+	if (fd < 0 || (fcntl(fd, F_SETFD, FD_CLOEXEC) == 0 && listener_port(fd) != 0))
 		return fd;
-	close(fd);
-	return -1;
-}
-
-int listener_open(const struct serve_options *o, struct err *e)
-{
-	return listen_with(listener_is_inherited() ? shared_socket() : new_socket(), o, e);
-}
-
-int listener_open_ipv6(int port)
-{
-	const struct sockaddr_in6 address = { .sin6_family = AF_INET6, .sin6_port = htons((uint16_t)port),
-		.sin6_addr = in6addr_loopback };
-	int fd = socket(AF_INET6, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (fd < 0)
-		return -1;
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
-	if (bind(fd, (const struct sockaddr *)&address, sizeof address) == 0 && listen(fd, SOMAXCONN) == 0)
-		return fd;
-	if (errno == EADDRINUSE)
-		printf("Another program has port %d on ::1, so use 127.0.0.1 instead of localhost.\n", port);
-	close(fd);
-	return -1;
-}
-
-int listener_open_loopback(int port, struct err *e)
-{
-	return listen_with(new_socket(), &(struct serve_options){ .port = port }, e);
-}
-
-int listener_open_at(const char *address, int port)
-{
-	struct sockaddr_in at = { .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
-	errno = EINVAL;
-	if (inet_pton(AF_INET, address, &at.sin_addr) != 1)
-		return -1;
-	int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (fd < 0)
-		return -1;
-	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
-	if (bind(fd, (const struct sockaddr *)&at, sizeof at) == 0 && listen(fd, SOMAXCONN) == 0)
+	int rc = -1;
+	errno = EINVAL; /* also for a multicast address, which bind would accept */
+	if (inet_pton(AF_INET, address, &ipv4.sin_addr) == 1 && ntohl(ipv4.sin_addr.s_addr) < INADDR_UNSPEC_GROUP)
+		rc = bind(fd, (const struct sockaddr *)&ipv4, sizeof ipv4);
+	else if (inet_pton(AF_INET6, address, &ipv6.sin6_addr) == 1)
+		rc = bind(fd, (const struct sockaddr *)&ipv6, sizeof ipv6);
+	if (rc == 0 && listen(fd, SOMAXCONN) == 0)
 		return fd;
 	int error = errno;
 	close(fd);
 	errno = error;
 	return -1;
+}
+
+static int explain_failure(const char *address, int port, struct err *e)
+{
+	if (errno == EADDRINUSE)
+		return err_set(e, "port %d is already in use; choose another one with --port", port);
+	if (errno == EINVAL || errno == EADDRNOTAVAIL)
+		return err_set(e, "cannot listen on \"%s\"; --bind takes an IP address of this machine, such as one that "
+			"`hostname -I` prints", address);
+	return err_set(e, "cannot listen on port %d (%s); choose another one with --port", port, strerror(errno));
+}
+
+int listener_open(const struct serve_options *o, struct err *e)
+{
+	const char *usual = o->is_shared ? "0.0.0.0" : "127.0.0.1", *address = o->address ? o->address : usual;
+	int fd = listen_with(listener_is_inherited() ? shared_socket() : new_socket(address), address, (int)o->port);
+	return fd >= 0 ? fd : explain_failure(address, (int)o->port, e);
+}
+
+int listener_open_ipv6(int port)
+{
+	int fd = listener_open_at("::1", port);
+	if (fd < 0 && errno == EADDRINUSE)
+		printf("Another program has port %d on ::1, so use 127.0.0.1 instead of localhost.\n", port);
+	return fd;
+}
+
+int listener_open_loopback(int port, struct err *e)
+{
+	int fd = listener_open_at("127.0.0.1", port);
+	return fd >= 0 ? fd : explain_failure("127.0.0.1", port, e);
+}
+
+int listener_open_at(const char *address, int port)
+{
+	return listen_with(new_socket(address), address, port);
 }

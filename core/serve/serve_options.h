@@ -21,6 +21,7 @@ struct serve_options {
 	bool is_on, is_shared, wants_new_address;
 	bool ends_with_script; /* --compose without --serve */
 	const char *public_url; /* borrowed; or NULL */
+	const char *address; /* borrowed; --bind, or NULL */
 	int64_t port; /* 0: any free port */
 };
 

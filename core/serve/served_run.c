@@ -8,6 +8,7 @@
 
 #include "call_target.h"
 #include "calls.h"
+#include "file_list.h"
 #include "compare.h"
 #include "libmicrohttpd.h"
 #include "registry.h"
@@ -135,12 +136,16 @@ static const char *why_unreachable(const char *url)
 {
 	if (getenv("DLAB_CONTAINER"))
 		return "Others cannot reach a container's address. See --public-url in `dlab guide classroom`.";
+	if (strstr(url, "//127.") || strstr(url, "//[::1]"))
+		return "Others cannot reach a loopback address. With a tunnel, add --public-url.";
 	return strstr(url, "//localhost:") ? "This machine has no network address, so others cannot join." : NULL;
 }
 
 static void announce_sharing(struct served_run *s)
 {
-	char *url = share_url(s->options.public_url, listener_port(s->listener));
+	const char *host = s->options.address && !word_in(s->options.address, "0.0.0.0 ::") ? s->options.address : NULL;
+	char *url = share_url(s->options.public_url, host, listener_port(s->listener));
+	char *own_url = share_url(NULL, host ? host : "localhost", listener_port(s->listener));
 	struct buf code = BUF_EMPTY;
 	json_object_set_new(s->status, "shared", json_true());
 	json_object_set_new(s->status, "url", json_string(url));
@@ -148,7 +153,7 @@ static void announce_sharing(struct served_run *s)
 	if (isatty(STDOUT_FILENO) && !rows_ascii())
 		qr_code_print(&code, json_get(s->status, "qr"));
 	printf("%sSharing on %s (Ctrl-C stops)\n", buf_cstr(&code), url);
-	printf("On this machine: http://localhost:%d/%s/\n", listener_port(s->listener), share_token());
+	printf("On this machine: %s\n", own_url);
 	const char *notice = s->options.public_url ? NULL : why_unreachable(url);
 	if (notice)
 		announce_notice(s, notice);
@@ -156,6 +161,7 @@ static void announce_sharing(struct served_run *s)
 	fflush(stdout);
 	buf_done(&code);
 	free(url);
+	free(own_url);
 }
 
 /* The page itself cannot read the reason. */
@@ -249,7 +255,7 @@ void served_run_explain_start(const struct run_spec *spec, struct result *r)
 
 static void begin_gateway(struct served_run *s, struct live_commands *commands)
 {
-	s->gateway = gateway_open(commands, s->listener, s->options.is_shared, &s->play->err);
+	s->gateway = gateway_open(commands, s->listener, &s->options, &s->play->err);
 	if (!s->gateway)
 		play_stop_world(s->play);
 	announce_missing_nodes(s);

@@ -80,12 +80,15 @@ static void print_own_address(struct buf *out)
 	buf_str(out, address);
 }
 
-char *share_url(const char *public_url, int port)
+char *share_url(const char *public_url, const char *host, int port)
 {
 	struct buf url = BUF_EMPTY;
 	buf_str(&url, public_url ? public_url : "http://");
 	if (!public_url) {
-		print_own_address(&url);
+		if (host)
+			buf_printf(&url, strchr(host, ':') ? "[%s]" : "%s", host);
+		else
+			print_own_address(&url);
 		buf_printf(&url, ":%d", port);
 	}
 	buf_printf(&url, "%s%s/", url.s[url.n - 1] == '/' ? "" : "/", share_token());

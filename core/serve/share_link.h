@@ -35,8 +35,8 @@ bool share_is_paused(void);
 void share_set_paused(bool);
 
 bool share_is_valid_url(const char *public_url);
-/* With the token. Without `public_url`, it has this machine's address, or else localhost. The caller frees it. */
-char *share_url(const char *public_url, int port);
+/* With the token. Without `public_url` and `host`, it has this machine's address, or localhost. The caller frees it. */
+char *share_url(const char *public_url, const char *host, int port);
 
 /* --- qr_code.c: a QR code for a terminal, from libqrencode, which is loaded on first use --- */
 enum { QR_MARGIN = 4 }; /* the standard's quiet zone, in modules */

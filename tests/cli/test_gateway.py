@@ -158,8 +158,11 @@ class Browsers(GatewayTest):
     def test_only_pages_on_localhost_can_read_replies(self):
         server = self.serve("cap")
         preflight = {"Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "content-type"}
-        for origin, is_local in (("http://localhost:3000", True), ("https://127.0.0.1", True), ("http://[::1]:1", True),
-                                 ("http://localhost.other.invalid", False), ("null", False)):
+        local = ("http://localhost:3000", "https://127.0.0.1", "http://[::1]:1", "http://0.0.0.0:8000",
+                 "http://[::]:8000", "http://app.localhost:5173", "http://a.b.LOCALHOST")
+        foreign = ("http://localhost.other.invalid", "null", "http://app.localhost.other.invalid", "http://alocalhost",
+                   "http://10.0.0.0:8000", "http://0.0.0.0.other.invalid", "http://[::2]")
+        for origin, is_local in (*((origin, True) for origin in local), *((origin, False) for origin in foreign)):
             for method, path, headers, status in (("GET", "/ap_read", {}, 200), ("POST", "/ap_write", {}, 400),
                                                   ("OPTIONS", "/ap_write", preflight, 200)):
                 reply = self.ask(server, method, path, {"Origin": origin, **headers})
@@ -167,6 +170,12 @@ class Browsers(GatewayTest):
                                  (status, origin) if is_local else (403, None), (origin, method))
         server.type()
         self.assertEqual((server.output.count("other.invalid"), server.output.count("null")), (1, 0))
+
+    def test_which_names_the_cluster_answers_to(self):
+        """A website can embed 0.0.0.0 as an image, and a browser then sends neither Origin nor Sec-Fetch-Site."""
+        server = self.serve("cap")
+        for host, status in (("app.localhost", 200), ("0.0.0.0", 403), ("[::]", 403), ("a.localhost.invalid", 403)):
+            self.assertEqual(self.ask(server, "GET", "/ap_read", {"Host": f"{host}:8400"}).status, status, host)
 
     def test_a_page_opened_as_a_file_gets_advice(self):
         server = self.serve("cap")

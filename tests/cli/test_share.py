@@ -9,7 +9,7 @@ import socket
 import subprocess
 import time
 
-from harness import ROOT, Case, dlab, main, run
+from harness import DLAB, ROOT, Case, dlab, main, run
 from serving import Server, SharedServer, Visitor, eventually, read_reply, reserved_port
 
 SEATS = 120
@@ -17,6 +17,10 @@ HOST, GUEST = "198.51.100.1", "198.51.100.2"  # in two network namespaces that a
 OWN_NETWORK = ("unshare", "--user", "--map-root-user", "--net", "sh", "-ec",
                f"ip link set lo up; ip link add host type veth peer name guest; ip address add {HOST}/24 dev host; "
                'ip link set host up; exec "$@"', "-")
+
+
+def inside(process):
+    return "nsenter", "--preserve-credentials", "--user", "--net", "--target", str(process.pid)
 
 
 class ShareTest(Case):
@@ -29,9 +33,17 @@ class ShareTest(Case):
         return dlab("export", "run.db", "--as", form, cwd=self.folder).stdout
 
 
+class BoundServer(SharedServer):
+    def wait_until_serving(self):
+        self.public_url, self.port = self.wait(r"^Sharing on (\S+:(\d+)/\S+)").groups()
+        self.url = self.wait(r"^On this machine: (\S+)")[1]
+        self.wait("^Type `visitors`")
+
+
 class Requests(ShareTest):
     def test_mistakes_on_the_command_line(self):
         for words, error in (("cap --public-url http://localhost", "requires --share"),
+                             ("cap --serve --bind 127.0.0.1", "--bind requires --share"),
                              ("cap --serve --new-address", "requires --share"),
                              ("cap --share --public-url localhost:80", "takes an address"),
                              ("cap --share --public-url http://", "takes an address"),
@@ -222,9 +234,6 @@ class AnotherMachine(ShareTest):
 
     def connect_guest(self, server):
         """Returns a function that posts from the second namespace, and gives the status; 0 if it cannot connect."""
-        def inside(process):
-            return "nsenter", "--preserve-credentials", "--user", "--net", "--target", str(process.pid)
-
         guest = subprocess.Popen([*inside(server.process), "unshare", "--net", "sh", "-c", "echo; cat"],
                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self.addCleanup(guest.communicate)
@@ -243,6 +252,29 @@ class AnotherMachine(ShareTest):
         self.assertEqual(post(server.public_url + "n1/say", "welcome"), 200)
         server.stop()
         self.assertEqual(set(re.findall("uninvited|welcome", self.export("json"))), {"welcome"})
+
+    def test_it_listens_only_on_the_chosen_address(self):
+        second = "2001:db8::1"
+        network = *OWN_NETWORK, "sh", "-ec", f'ip address add {second}/64 dev lo; exec "$@"', "-"
+        if not os.path.exists("/proc/net/if_inet6"):
+            self.skipTest("the kernel has no IPv6")
+        for address, shown in ((HOST, HOST), (second, f"[{second}]"), ("127.0.0.2", "127.0.0.2"), ("::1", "[::1]"),
+                               ("0.0.0.0", HOST), ("::", HOST)):
+            with self.subTest(address), self.share("chat", "--bind", address, kind=BoundServer,
+                                                   prefix=network) as server:
+                self.assertTrue(server.public_url.startswith(f"http://{shown}:{server.port}/"), server.output)
+                listeners = run(*inside(server.process), "ss", "-Hltn").stdout.splitlines()
+                self.assertEqual([line.split()[3] for line in listeners],
+                                 [{"0.0.0.0": "0.0.0.0", "::": "*"}.get(address, shown) + f":{server.port}"])
+                for url in server.public_url, server.url:
+                    reply = run(*inside(server.process), "curl", "-gs", "--noproxy", "*", url + "say", "-d", "text=a")
+                    self.assertIn("say_ok", reply.stdout)
+                self.assertEqual("Others cannot reach" in server.output, address in ("127.0.0.2", "::1"))
+
+    def test_an_address_that_is_not_its_own(self):
+        for address in GUEST, "2001:db8::2", "fe80::1", "224.0.0.1", "localhost", "127.0.0.1:80", "127.1", "":
+            done = run(*OWN_NETWORK, DLAB, "run", "chat", "--share", "--bind", address, cwd=self.folder, status=3)
+            self.assertIn(f'"{address}"; --bind takes an IP address of this machine', done.stderr)
 
     def test_nothing_listens_without_the_option(self):
         server = self.share("chat", kind=Server, prefix=OWN_NETWORK)

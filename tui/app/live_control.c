@@ -55,9 +55,9 @@ static char **find_serve_words(char *const *words)
 {
 	char **found = NULL;
 	for (; *words && strcmp(*words, "--") != 0; words++)
-		if (strcmp(*words, "--public-url") == 0)
+		if (word_in(*words, "--public-url --bind"))
 			found = live_add_words(found, (char *[]){ words[0], words[1], NULL });
-		else if (word_in(*words, "--serve --share --compose") ||
+		else if (word_in(*words, "--serve --share --compose") || strncmp(*words, "--bind=", strlen("--bind=")) == 0 ||
 			strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
 			found = live_add_words(found, (char *[]){ *words, NULL });
 	return found;
@@ -146,7 +146,11 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 	char **serve_words = find_serve_words(words);
 	if (serve_words) { /* the old run may have the port */
 		control_stop(c);
-		listener_share_with_children();
+		const char *address = NULL;
+		for (char **word = serve_words; *word; word++)
+			if (strncmp(*word, "--bind", strlen("--bind")) == 0)
+				address = strchr(*word, '=') ? strchr(*word, '=') + 1 : word[1];
+		listener_share_with_children(address);
 		c->serve_words = serve_words;
 		if (share_token_share_with_children(e) != 0)
 			return -1;

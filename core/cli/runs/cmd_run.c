@@ -337,8 +337,8 @@ static int check_listen(const struct options *o, const struct lab *named)
 static int check_share(const struct options *o, const struct cmd_words *words)
 {
 	const struct lab *named = words->n ? catalogue_lab(words->word[0]) : NULL;
-	if (o->serve.public_url && !o->serve.is_shared)
-		return cmd_usage(&cmd_run, "--public-url requires --share");
+	if ((o->serve.public_url || o->serve.address) && !o->serve.is_shared)
+		return cmd_usage(&cmd_run, "%s requires --share", o->serve.address ? "--bind" : "--public-url");
 	if (o->serve.wants_new_address && !o->serve.is_shared)
 		return cmd_usage(&cmd_run, "--new-address requires --share");
 	if (o->serve.public_url && !share_is_valid_url(o->serve.public_url))
@@ -778,6 +778,8 @@ static const struct cmd_option options[] = {
 	  .help = "accept requests over HTTP on localhost, from a browser, curl or your own programs" },
 	{ .name = "share", OPTION_FLAG(struct options, serve.is_shared),
 	  .help = "like --serve, but other machines can join too, such as the phones of a class" },
+	{ .name = "bind", .value = "ADDRESS", OPTION_TEXT(struct options, serve.address),
+	  .help = "with --share: listen only on this IPv4 or IPv6 address (default: all IPv4 addresses)" },
 	{ .name = "new-address", OPTION_FLAG(struct options, serve.wants_new_address),
 	  .help = "with --share: do not keep the address of the previous run, so that its visitors "
 		"must scan again" },
