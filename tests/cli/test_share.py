@@ -95,6 +95,12 @@ class Requests(ShareTest):
         self.assertEqual(visitor.post("/n1/reset").node, "n1")
         self.assertRegex(server.type("n1 wipe"), "n1.*error")  # the node has no handler for it
 
+    def test_a_unique_field_must_be_an_integer_of_the_request(self):
+        dlab("new-lab", "shop", cwd=self.folder)
+        lab = self.folder / "labs/shop/lab.txt"
+        lab.write_text(lab.read_text().replace("\npart:", "\nrequest: pay {id: int} -> pay_ok\nunique: di\npart:", 1))
+        self.assertIn("`unique:` takes", dlab("check-lab", "shop", cwd=self.folder, status=2).unwrapped)
+
     def test_fields_and_lengths(self):
         visitor = Visitor(self.share("raft-kv").url, 1)
         for fields in ({"value": "x" * 141}, {"value": [{"x" * 141: 1}]}, {"value": ["x" * 140] * 8},

@@ -74,6 +74,11 @@ static bool declares_meaning(const struct lab_section *s)
 
 int request_meaning_read(struct call *row, struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
+	const struct lab_entry *unique = lab_section_get(s, "unique");
+	if (unique && !slice_is(call_field_type(row, unique->value.s), "int"))
+		return lab_error(s, unique, e, "`unique:` takes one of the request's fields of type int");
+	if (unique)
+		row->example = arena_printf(&f->arena, "%s=+", unique->value.s);
 	if (!declares_meaning(s))
 		return 0;
 	char *type = xasprintf("%.*s", SLICE_ARG(call_name(row->ask)));
