@@ -74,7 +74,7 @@ question: Which of them keep state?
 expect reply
 
 caption: These are the payment's messages.
-messages: buy_ok, POST /charge, INSERT INTO charges = charge, DELETE
+messages: buy_ok, POST /charge, INSERT INTO charges = charge, refuse, DELETE
 expect up all
 n1 buy order=3
 expect reply
@@ -131,6 +131,7 @@ class ServerDemo(Case):
         chosen = self.screen(5, "120x35")
         self.assertRegex(chosen, r"(?s)POST /charge amount=5 order=3.* charge .*done 5 insert.*done 5 post.*paid=5")
         self.assertNotRegex(chosen, "POST /order|GET|done 5 get")
+        self.assertIn("refuse connection on port 8000", self.screen(6))
 
     def check_types(self):
         def calls(text):

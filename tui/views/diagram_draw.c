@@ -102,6 +102,7 @@ static int64_t step_start_ns(const struct dash *d, const struct excerpt *x)
  * row to itself, it goes beside the arrow. A reply in the same row follows the label. */
 static void draw_label(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int row)
 {
+	const struct diagram_place *p = &c->d->place[m - c->d->x->entry];
 	const char *mark = m->altered ? "! " : "", *reply = m->reply ? c->d->x->entry[m->reply].label : "";
 	int reply_w = m->reply ? network_label_width("> ", reply, "") : 0;
 	int w = network_label_width(mark, m->label, ""), look = message_look(c, m), end = c->r.x + c->r.w;
@@ -112,11 +113,13 @@ static void draw_label(const struct canvas *c, const struct excerpt_entry *m, in
 		right = left - reply_w;
 		r = (struct rect){ right - w, r.y, w, 1 };
 	} else if (c->d->occupants[row] == 1 && w - 2 > r.w && int_max(left_room, right_room) > r.w) {
-		bool goes_right = w <= right_room || right_room >= left_room;
+		bool prefers_left = p->delayed && x_of(c, row == p->row ? m->src : m->dst) == left && w <= left_room;
+		bool goes_right = !prefers_left && (w <= right_room || right_room >= left_room);
 		r.w = int_min(w, goes_right ? right_room : left_room);
 		r.x = goes_right ? right : left - r.w;
 	}
-	network_draw_label(c->g, r, look | LOOK_REVERSE, mark, m->label, "");
+	bool is_beside = r.x != int_min(a, b); /* a filled label would then draw the eye away from its arrow */
+	network_draw_label(c->g, r, is_beside ? look : look | LOOK_REVERSE, mark, m->label, "");
 	right = int_max(right, r.x + r.w);
 	if (m->reply)
 		network_draw_label(c->g, (struct rect){ right, r.y, int_min(reply_w, end - right), 1 }, look,
@@ -190,7 +193,7 @@ static void draw_slanted_line(const struct canvas *c, int i)
 {
 	const struct excerpt_entry *m = &c->d->x->entry[i];
 	const struct diagram_place *p = &c->d->place[i];
-	int side = direction(c, m), top = y_of(c, p->row);
+	int side = direction(c, m), top = int_max(c->r.y, y_of(c, p->row));
 	dots_line(c->g, (struct xy){ x_of(c, m->src) + 0.5 + side * c->gap / 3.0, top + 0.5 },
 		(struct xy){ x_of(c, m->dst) + 0.5 - side * c->gap / 3.0, y_of(c, p->end_row) + 0.5 }, message_look(c, m));
 }

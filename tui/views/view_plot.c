@@ -32,6 +32,7 @@ static struct canvas canvas_of(struct dash *d, struct grid *g, struct rect r, in
 {
 	bool is_read = d->survey.seen == source_count(d->source);
 	int64_t now_ns = is_read ? dash_present_ns(d) : d->survey.end_ns;
+	now_ns = d->narration.say && d->t_ns > now_ns ? d->t_ns : now_ns; /* a recording's time passes without events */
 	struct canvas c = { d, g, { .plot = d->survey.plot, .from_ns = from_ns, .to_ns = to_ns > from_ns ? to_ns : now_ns,
 		.now_ns = now_ns, .columns = r.w - NAME_W }, r.x + NAME_W };
 	if (is_read && source_finished(d->source))
@@ -144,13 +145,13 @@ static int draw_faults(const struct canvas *c, int y, bool merged)
 	return row + merged;
 }
 
-/* The top row has the timeouts. Errors cover successes. */
+/* The top row has the timeouts, alone if each decade still gets a row. Errors cover successes. */
 static void draw_latency(const struct canvas *c, int y, int h)
 {
 	const struct plot_window *w = &c->w;
 	char label[AXIS_TICK_TEXT];
-	int base = y + h - 1, steps = h - 2, decades = w->high - w->low;
-	draw_name(c, y, LOOK_DIM, "timeout");
+	int base = y + h - 1, decades = w->high - w->low, steps = h - 2 < decades ? h - 1 : h - 2;
+	draw_name(c, y, LOOK_DIM, steps < h - 1 ? "timeout" : "");
 	for (int i = decades; i >= 0; i--) {
 		plot_print_decade(w->low + i, label);
 		if (steps >= decades || i == 0 || i == decades)
@@ -286,8 +287,9 @@ static struct heights heights_of(const struct plot_window *w, int h, bool is_dem
 	nodes = is_demo && spare - (nodes + 1) < LATENCY_MOST ? 0 : nodes;
 	spare -= nodes + (nodes > 0);
 	struct heights s = { .nodes = nodes };
+	int least = int_min(w->high - w->low + 2, LATENCY_LEAST + 1); /* the heading, and a row for each power of ten */
 	if (spare >= LATENCY_LEAST || is_demo)
-		s.latency = int_max(LATENCY_LEAST, int_min(LATENCY_MOST, spare - 1));
+		s.latency = int_max(int_max(LATENCY_LEAST, least), int_min(LATENCY_MOST, spare - 1));
 	int room = h - FRAME_H - s.latency - (nodes > 0);
 	s.merged = kinds > 1 && room - kinds - nodes < RATE_LEAST;
 	room -= s.merged ? 1 : kinds;
