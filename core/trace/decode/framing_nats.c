@@ -1,5 +1,5 @@
 /* framing_nats.c - the protocol of NATS's clients and routes. Only publications, deliveries, subscriptions and errors
- * are messages. A subscription comes last in its packet's label, and the subject for a reply is left out. */
+ * are messages. A subscription comes last in its packet's label, and inboxes for replies are left out. */
 #include <strings.h>
 
 #include "framing.h"
@@ -96,7 +96,7 @@ static void nats_take(struct reading *r, struct unit u)
 		nats_report(r, line, subject, content);
 	else if (nats_is_one_of(line, "-ERR"))
 		decoded_add(r->out, "-ERR", "", line);
-	else if (nats_is_one_of(line, "SUB"))
+	else if (nats_is_one_of(line, "SUB") && !payload_begins(subject, "_INBOX."))
 		shorten_copy(nats->subscription, sizeof nats->subscription, subject);
 	else if (!r->out->text[0]) /* only the operation, because CONNECT has the credentials */
 		shorten_copy(r->out->text, sizeof r->out->text, text_before(line, ' '));

@@ -13,7 +13,7 @@ struct postgres {
 	int client_side;
 	struct pg_statement {
 		uint64_t name_hash;
-		struct buf sql, parameter_types;
+		struct buf definition; /* the start of its SQL, a zero byte, and the types of its parameters */
 	} statement[PG_STATEMENTS];
 	size_t statements_seen, row_count;
 	struct buf columns, rows; /* of the current result: its RowDescription, and the start of its label */
@@ -64,12 +64,12 @@ static struct slice sql_take_token(struct slice *sql)
 }
 
 /* Leaves out comments, and replaces $1 with its value. `bind` lists the formats, and then the values. */
-static void pg_print_sql(struct buf *b, struct slice sql, struct slice bind, struct slice types)
+static void pg_print_sql(struct buf *b, struct slice definition, struct slice bind)
 {
 	size_t formats = pg_int(&bind, 2); /* a single one applies to all */
-	struct slice values = payload_skip(bind, 2 * formats);
+	struct slice sql = text_take(&definition, '\0'), values = payload_skip(bind, 2 * formats);
 	for (int64_t count = (int64_t)pg_int(&values, 2), n; sql.n && b->n < ASSEMBLY_KEPT_MAX;) {
-		struct slice token = sql_take_token(&sql), value = values, type = payload_skip(types, 2);
+		struct slice token = sql_take_token(&sql), value = values, type = payload_skip(definition, 2);
 		bool is_bound = token.s[0] == '$' && slice_int(payload_skip(token, 1), &n) && n && n <= count;
 		struct slice format = payload_skip(bind, is_bound && formats > 1 ? 2 * (size_t)(n - 1) : 0);
 		for (; is_bound && n > 1 && value.n; n--, type = payload_skip(type, 4)) {
@@ -94,7 +94,7 @@ static struct pg_statement *pg_statement_of(struct postgres *pg, struct slice na
 			return &pg->statement[i];
 	struct pg_statement *s = &pg->statement[pg->statements_seen++ % PG_STATEMENTS];
 	s->name_hash = hash;
-	s->sql.n = s->parameter_types.n = 0;
+	s->definition.n = 0;
 	return s;
 }
 
@@ -112,19 +112,18 @@ static struct slice pg_take_request(struct postgres *pg, char type, struct slice
 		struct slice name = user ? payload_skip(body, (size_t)(user - body.s) + sizeof "user") : SLICE("");
 		buf_printf(text, "log in as %.*s", SLICE_ARG(name));
 	} else if (type == 'Q') {
-		pg_print_sql(text, text_before(payload_skip(body, payload_span(body, ";")), '\0'), SLICE(""), SLICE(""));
+		pg_print_sql(text, payload_skip(body, payload_span(body, ";")), SLICE(""));
 		buf_str(text, text->n ? "" : "empty query");
 	} else if (type == 'P') {
 		struct pg_statement *s = pg_statement_of(pg, text_take(&body, '\0'));
-		s->sql.n = s->parameter_types.n = 0;
-		pg_print_sql(&s->sql, text_take(&body, '\0'), SLICE(""), SLICE(""));
-		buf_slice(&s->parameter_types, payload_start(body, DECODED_TEXT_SIZE));
-		buf_printf(text, "PREPARE %s", buf_cstr(&s->sql));
+		s->definition.n = 0;
+		buf_slice(&s->definition, body);
+		buf_str(text, "PREPARE ");
+		pg_print_sql(text, body, SLICE(""));
 	} else if (type == 'B') {
 		text_take(&body, '\0'); /* the portal */
 		struct slice name = text_take(&body, '\0');
-		const struct pg_statement *s = pg_statement_of(pg, name);
-		pg_print_sql(text, buf_as_slice(&s->sql), body, buf_as_slice(&s->parameter_types));
+		pg_print_sql(text, buf_as_slice(&pg_statement_of(pg, name)->definition), body);
 		if (!text->n)
 			buf_printf(text, "EXECUTE %.*s", SLICE_ARG(name.n ? name : SLICE("unnamed statement")));
 	} else if (type == 'p' || type == 'X') {
@@ -298,16 +297,14 @@ static void postgres_lose(struct reading *r)
 {
 	struct postgres *pg = r->state;
 	pg->is_intact = pg->awaits_encryption = false;
-	pg->columns.n = pg->rows.n = pg->row_count = pg_statement_of(pg, SLICE(""))->sql.n = 0;
+	pg->columns.n = pg->rows.n = pg->row_count = pg_statement_of(pg, SLICE(""))->definition.n = 0;
 }
 
 static void postgres_done(void *state)
 {
 	struct postgres *pg = state;
-	for (int i = 0; i < PG_STATEMENTS; i++) {
-		buf_done(&pg->statement[i].sql);
-		buf_done(&pg->statement[i].parameter_types);
-	}
+	for (int i = 0; i < PG_STATEMENTS; i++)
+		buf_done(&pg->statement[i].definition);
 	buf_done(&pg->columns);
 	buf_done(&pg->rows);
 }
