@@ -184,6 +184,8 @@ static json_t *peer_names(const struct pods *p, int node)
 	for (int i = 0; i < p->count; i++)
 		if (i != node)
 			json_array_append_new(hosts, json_sprintf("%s:%s", name_of(p, i), p->address[i]));
+	for (int i = 0; p->cluster->lanes->has_own_names && i < p->cluster->lanes->nodes; i++)
+		json_array_append_new(hosts, json_sprintf("n%d:%s", i + 1, p->address[i]));
 	return hosts;
 }
 
@@ -656,8 +658,8 @@ static void name_pods(struct pods *p)
 {
 	for (int i = 0; i < p->count; i++) {
 		const char *node = is_clients(p, i) ? "clients" : lane_name(p->cluster->lanes, i);
-		snprintf(p->pod[i].name, sizeof p->pod[i].name, "%.40s-%.12s", p->run, node);
-		snprintf(p->pod[i].agent, sizeof p->pod[i].agent, "%.40s-%.12s-agent", p->run, node);
+		snprintf(p->pod[i].name, sizeof p->pod[i].name, "%.40s-%.30s", p->run, node);
+		snprintf(p->pod[i].agent, sizeof p->pod[i].agent, "%.40s-%.30s-agent", p->run, node);
 	}
 }
 

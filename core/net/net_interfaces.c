@@ -6,6 +6,7 @@
 #include "net_in.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <errno.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
@@ -31,7 +32,9 @@ void net_print_hosts(struct buf *b, const struct net *net)
 	for (int host = 0; host < (int)net->separate_hosts; host++) {
 		char text[INET_ADDRSTRLEN];
 		in_addr_t ip = net_interface_of(net, host, ETH0).address;
-		buf_printf(b, "%s\t%s\n", inet_ntop(AF_INET, &ip, text, sizeof text), net->host[host].name);
+		const char *name = net->host[host].name;
+		buf_printf(b, "%s\t%s", inet_ntop(AF_INET, &ip, text, sizeof text), name);
+		buf_printf(b, name[0] == 'n' && isdigit((unsigned char)name[1]) ? "\n" : " n%d\n", host + 1);
 	}
 	buf_str(b, "::1\tip6-localhost ip6-loopback\n");
 }

@@ -33,8 +33,8 @@ void node_names_init_lanes(struct lanes *l, const char *names, int nodes, int fi
 
 int node_names_check_size(const char *names, int64_t nodes, struct err *e)
 {
-	return !names || nodes == node_names_count(names) ? 0 : err_set(e,
-		"the lab names its nodes (%s), so its cluster has %d, not %lld", names, node_names_count(names), (long long)nodes);
+	return !names || nodes == node_names_count(names) ? 0 :
+		err_set(e, "the lab names %d nodes (%s), so it cannot have %d", node_names_count(names), names, (int)nodes);
 }
 
 bool node_name_is_reserved(const char *name)

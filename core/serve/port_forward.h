@@ -11,7 +11,7 @@
 
 struct port_forward;
 
-/* Listens on `first_port` plus each node's lane, or on any free ports if it is 0. NULL and an error if one is in use. */
+/* Listens on `first_port` plus each node's lane, or on free ports if it is 0. NULL and an error if one is in use. */
 struct port_forward *port_forward_open(lane_set nodes, int first_port, struct err *);
 /* Without any port yet, for port_forward_add. */
 struct port_forward *port_forward_new(struct err *);

@@ -39,7 +39,7 @@ bool fault_is_refused(const struct run_state *s, const struct fault *f, struct e
 	const struct fabric_ops *fabric = fabric_find(s->fabric);
 	if (!fabric || check_fault(s, fabric, f, why) == 0)
 		return false;
-	if (s->lanes->has_own_names) /* the usual advice is another fabric, and a Compose project has none */
+	if (s->lanes->has_own_names && !s->servers) /* the usual advice is another fabric, and a Compose project has none */
 		explain_for_project(s, f, why);
 	return true;
 }

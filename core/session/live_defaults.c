@@ -71,7 +71,7 @@ static int smallest_test_size(const struct lab *lab)
 {
 	int least = lab ? NODES_MAX : 1;
 	for (const struct test *t = lab ? lab->tests : NULL; t && t->id; t++)
-		least = int_min(least, t->swarm.min_nodes ? t->swarm.min_nodes : t->nodes);
+		least = int_min(least, t->nodes);
 	return least;
 }
 

@@ -31,8 +31,7 @@ static enum typed_result translate_fault(const struct run_state *s, const struct
 		return TYPED_INVALID;
 	int n = run_fault_parse(s->lanes, buf_as_slice(out), faults, &e);
 	if (n < 0) {
-		err_set(why, "%s. %s %s", e.text, s->lanes->has_own_names ? "With your nodes' names, try" : "Try",
-			verb->examples);
+		err_set(why, "%s. Try %s", e.text, verb->examples);
 		return TYPED_INVALID;
 	}
 	if (fault_is_refused(s, &faults[0], why))

@@ -117,21 +117,15 @@ static int word_find(const struct lanes *l, struct slice name)
 	return slice_is(name, "dlab") ? LANE_DLAB : LANE_UNKNOWN;
 }
 
-/* Then "n2" could mean two nodes, so only the names count. */
-static bool has_numbered_name(const struct lanes *l)
-{
-	for (int node = 0; l->has_own_names && node < l->nodes; node++)
-		if (l->name[node][0] == 'n' && number_parse(l->name[node] + 1, l->name_n[node] - 1u) >= 0)
-			return true;
-	return false;
-}
-
 /* On the way of every message, so numbered names are read instead of looked up. */
 int lane_find(const struct lanes *l, struct slice name)
 {
-	for (int node = 0; l->has_own_names && node < l->nodes; node++)
+	bool has_numbers = true; /* beside the names, unless one of those is "n2", which could then mean two nodes */
+	for (int node = 0; l->has_own_names && node < l->nodes; node++) {
 		if (slice_is(name, l->name[node]))
 			return node;
+		has_numbers &= l->name[node][0] != 'n' || !isdigit((unsigned char)l->name[node][1]);
+	}
 	if (name.n < 2)
 		return LANE_UNKNOWN;
 	char letter = name.s[0];
@@ -143,7 +137,7 @@ int lane_find(const struct lanes *l, struct slice name)
 	if (letter == 'c')
 		return number < CLIENTS_MAX ? lane_client(l, number) : LANE_UNKNOWN;
 	int node = number - l->first;
-	return lane_is_node(l, node) && !has_numbered_name(l) ? node : LANE_UNKNOWN;
+	return lane_is_node(l, node) && has_numbers ? node : LANE_UNKNOWN;
 }
 
 const char *lane_name(const struct lanes *l, int lane)

@@ -30,8 +30,8 @@ LOAD_HAS_ERRORS = "codec", "spanner"
 # The references of these labs refuse other sizes.
 SIZES = {"cache": ("4", "7"), "shard-kv": ("6", "12")}
 READS = {"read", "get", "cp_read", "poll", "balance"}
-NEEDS_MORE_NODES = ("cache", "dfs", "hotstuff", "pbft", "saga", "shard-kv", "tendermint", "three-phase-commit",
-                    "two-phase-commit")
+NEEDS_MORE_NODES = ("cache", "dfs", "hotstuff", "kademlia", "pbft", "saga", "shard-kv", "sidecar", "tendermint",
+                    "three-phase-commit", "two-phase-commit")
 
 
 class Cluster:

@@ -92,7 +92,8 @@ void action_command(struct dash *d, const char *line)
 	const char *arg = line + word.n + strspn(line + word.n, " ");
 	const struct action *a = action_named(d, slice_is(word, "q") ? SLICE("quit") : slice_is(word, "q!") ?
 		SLICE("quit!") : word);
-	if (!word.n || (d->source && (!a || !takes(a, arg)) && try_injecting(d, line, word, arg)))
+	bool is_for_node = d->source && *arg && lane_find(source_lanes(d->source), word) >= 0; /* it may be called "find" */
+	if (!word.n || (d->source && (!a || !takes(a, arg) || is_for_node) && try_injecting(d, line, word, arg)))
 		return;
 	if (!a)
 		unknown_command(d, word);

@@ -61,24 +61,26 @@ static bool names_missing_node(const struct dash *d, const struct spot *s)
 	return (s->kind == SPOT_NODE || s->kind == SPOT_LINK) && !lane_is_node(source_lanes(d->source), (int)s->value);
 }
 
-static bool is_in_name(const struct cell *cell)
+/* Only a node's own name can have a dash. Beside "n2", it is a part of an arrow or a range. */
+static bool is_in_name(const struct dash *d, const struct cell *cell)
 {
-	return (cell->c >= 'a' && cell->c <= 'z') || (cell->c >= '0' && cell->c <= '9');
+	return (cell->c >= 'a' && cell->c <= 'z') || (cell->c >= '0' && cell->c <= '9') ||
+		(cell->c == '-' && source_lanes(d->source)->has_own_names);
 }
 
 /* A node's name can be clicked wherever it is written, as in a picture or a caption. */
 static bool name_at(const struct dash *d, const struct grid *g, int x, int y, struct spot *out)
 {
-	char word[8] = "";
+	char word[LANE_NAME_MAX + 1] = "";
 	size_t n = 0;
 	if (!d->source || d->view == VIEW_HOME || d->view == VIEW_GUIDE)
 		return false;
 	if (x < 0 || x >= g->w || y < 0 || y >= g->h)
 		return false;
 	const struct cell *row = &g->cells[y * g->w];
-	while (x > 0 && is_in_name(&row[x - 1]))
+	while (x > 0 && is_in_name(d, &row[x - 1]))
 		x--;
-	for (; x < g->w && n < sizeof word && is_in_name(&row[x]); x++)
+	for (; x < g->w && n < sizeof word && is_in_name(d, &row[x]); x++)
 		word[n++] = (char)row[x].c;
 	*out = (struct spot){ .kind = SPOT_NODE, .value = lane_find(source_lanes(d->source), (struct slice){ word, n }) };
 	return !names_missing_node(d, out);

@@ -58,7 +58,7 @@ static void draw_audience_heading(struct grid *g, struct rect r)
 
 static void draw_audience_row(struct grid *g, struct rect r, const json_t *row, long long most)
 {
-	int x = grid_printf(g, r.x, r.y, AUDIENCE_NAME_W, LOOK_BOLD, "%-4s %6lld", json_text(row, "node"),
+	int x = grid_printf(g, r.x, r.y, AUDIENCE_NAME_W, LOOK_BOLD, "%-7.7s %3lld", json_text(row, "node"),
 		(long long)json_get_int(row, "people", 0));
 	for (int outcome = 0; outcome < VISITOR_OUTCOMES; outcome++) {
 		long long count = outcome_count(row, "total", outcome);

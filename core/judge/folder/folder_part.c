@@ -30,7 +30,9 @@ static void judge(struct play *p)
 		part->checker->part.judge(p);
 	if (part->grader_checks)
 		grader_check(p);
-	if (folder_lab_of(play_lab(p))->server_words_n)
+	const struct folder_lab *lab = folder_lab_of(play_lab(p));
+	bool has_one_entrance = lab->node_names && play_test(p)->day.node >= 0; /* its inner nodes get no requests */
+	if (lab->server_words_n && !has_one_entrance)
 		isolated_requests_state(p);
 }
 

@@ -3,11 +3,12 @@
 #include "folder_lab.h"
 #include "node_names.h"
 #include "scenario_syntax.h"
+#include "slice_split.h"
 
 enum {
 	USUAL_NODES = 3, USUAL_CLIENTS = 4, USUAL_RATE = 40, STORM_MS = 1500,
 	SERVER_STORMS = 10, SERVER_STORM_MS = 10000, SERVER_STORM_TIMEOUT_MS = 2000,
-	CLUSTER_MAX = FOLDER_NODES_MAX, CROWD_MAX = 100, REQUESTS_MAX = 100000, RATE_MAX = 10000, RUNS_MAX = 100000, TIME_MAX_MS = 60000,
+	CROWD_MAX = 100, REQUESTS_MAX = 100000, RATE_MAX = 10000, RUNS_MAX = 100000, TIME_MAX_MS = 60000,
 };
 
 static bool is_storm(const struct test *t)
@@ -41,13 +42,13 @@ static int read_nodes(struct test *t, const char *names, const struct lab_sectio
 	const char *to = entry ? strstr(entry->value.s, " to ") : NULL;
 	if (to && !is_storm(t))
 		return lab_error(s, entry, e, "only `test: storm` takes a range of cluster sizes");
-	if (!to && lab_section_number(s, "nodes", 1, CLUSTER_MAX, &least, e) != 0)
+	if (!to && lab_section_number(s, "nodes", 1, FOLDER_NODES_MAX, &least, e) != 0)
 		return -1;
 	if (!to)
 		most = least;
 	else if (!slice_int((struct slice){ entry->value.s, (size_t)(to - entry->value.s) }, &least) ||
-		!slice_int(slice_of(to + strlen(" to ")), &most) || least < 1 || most < least || most > CLUSTER_MAX)
-		return lab_error(s, entry, e, "expected a range within 1 to %d, as in `nodes: 3 to 5`", CLUSTER_MAX);
+		!slice_int(slice_of(to + strlen(" to ")), &most) || least < 1 || most < least || most > FOLDER_NODES_MAX)
+		return lab_error(s, entry, e, "expected a range within 1 to %d, as in `nodes: 3 to 5`", FOLDER_NODES_MAX);
 	if (node_names_check_size(names, least, e) != 0 || node_names_check_size(names, most, e) != 0)
 		return lab_locate(s, entry, e);
 	t->nodes = (int)(least + most) / 2;
@@ -88,29 +89,35 @@ static int read_clients(struct test *t, const struct lab_section *s, struct err 
 	return 0;
 }
 
-static int read_without(struct test *t, const struct lab_section *s, bool *spares_first, struct err *e)
+static int read_without(struct test *t, const struct lanes *lanes, const struct lab_section *s, bool *spares_first,
+	struct err *e)
 {
 	static const struct { const char *name; unsigned kind; } faults[] = {
 		{ "loss", SWARM_LOSS }, { "duplicate", SWARM_DUPLICATE }, { "reorder", SWARM_REORDER },
 		{ "delay", SWARM_DELAY },
-		{ "partition", SWARM_PARTITION }, { "pause", SWARM_PAUSE }, { "crash", SWARM_CRASH }, { "crash-n1", 0 },
+		{ "partition", SWARM_PARTITION }, { "pause", SWARM_PAUSE }, { "crash", SWARM_CRASH },
 	};
 	const struct lab_entry *entry = lab_section_get(s, "without");
 	struct slice list = entry ? entry->value : SLICE(""), word;
 	while (lab_list_next(&list, &word)) {
 		size_t i = 0;
+		struct slice node = word;
+		if (slice_is(slice_take_until(&node, '-'), "crash") && lane_find(lanes, node) == 0) {
+			*spares_first = true;
+			continue;
+		}
 		while (i < ARRAY_LEN(faults) && !slice_is(word, faults[i].name))
 			i++;
 		if (i == ARRAY_LEN(faults))
 			return lab_error(s, entry, e, "`without:` takes loss, duplicate, reorder, delay, partition, pause, crash "
-				"and crash-n1, not \"%.*s\"", QUOTED(word));
+				"and crash-%s, not \"%.*s\"", lane_name(lanes, 0), QUOTED(word));
 		t->swarm.without |= faults[i].kind;
-		*spares_first |= !faults[i].kind;
 	}
 	return t->swarm.without == SWARM_ALL ? lab_error(s, entry, e, "a storm needs at least one kind of fault") : 0;
 }
 
-static int read_storm(struct test *t, struct arena *a, const struct lab_section *s, struct err *e)
+static int read_storm(struct test *t, struct arena *a, const struct lanes *lanes, const struct lab_section *s,
+	struct err *e)
 {
 	int64_t runs = t->storms;
 	bool spares_first = false;
@@ -120,7 +127,7 @@ static int read_storm(struct test *t, struct arena *a, const struct lab_section 
 		return entry ? lab_error(s, entry, e, "only `test: storm` takes `%s:`, or a test with `storm: yes`",
 			entry->key) : 0;
 	}
-	if (lab_section_number(s, "runs", 1, RUNS_MAX, &runs, e) != 0 || read_without(t, s, &spares_first, e) != 0)
+	if (lab_section_number(s, "runs", 1, RUNS_MAX, &runs, e) != 0 || read_without(t, lanes, s, &spares_first, e) != 0)
 		return -1;
 	t->storms = (unsigned)runs;
 	t->needs = MAY_MISS;
@@ -184,7 +191,7 @@ int lab_test_settings_read(struct test *t, struct folder_lab *f, const struct la
 	if (read_kind(t, s, has_servers, e) != 0 || read_nodes(t, f->node_names, s, e) != 0)
 		return -1;
 	node_names_init_lanes(&lanes, f->node_names, t->swarm.min_nodes, 1);
-	if (read_target(t, &lanes, s, e) != 0 || read_clients(t, s, e) != 0 || read_storm(t, a, s, e) != 0 ||
+	if (read_target(t, &lanes, s, e) != 0 || read_clients(t, s, e) != 0 || read_storm(t, a, &lanes, s, e) != 0 ||
 		read_faults(t, f, s, e) != 0 || read_demands(t, s, e) != 0 || read_config(t, a, s, e) != 0)
 		return -1;
 	if (has_servers && t->day.garbage)

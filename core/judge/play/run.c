@@ -288,30 +288,19 @@ static bool runs_own_servers(const struct run_spec *spec)
 	return is_server_node(spec->argv) || (spec->lab->kind == LAB_SOCKETS && !slice_is(lab, "sockets"));
 }
 
-static int nodes_of(const struct run_spec *spec)
+/* A server node's command may come from a run file, and the lab may have changed since. */
+static int name_nodes(struct play *p, struct err *e)
 {
-	return spec->nodes ? spec->nodes : spec->test->nodes;
-}
-
-/* NULL if the nodes are numbered. */
-static const char *own_names(struct arena *a, const struct run_spec *spec)
-{
-	return spec->compose ? arena_copy(a, buf_as_slice(&spec->compose->node_names)).s : server_node_names(a, spec->argv);
-}
-
-/* The command may come from a run file, which anyone may have edited, and the lab may have changed since. */
-static int check_names(const struct run_spec *spec, struct err *e)
-{
-	struct arena a;
-	arena_init(&a);
-	const char *names = own_names(&a, spec), *declared = node_names_of(spec->lab->id);
-	int rc = node_names_check_size(names, nodes_of(spec), e);
-	if (rc == 0 && names && !lanes_name_nodes(&(struct lanes){ .nodes = nodes_of(spec) }, slice_of(names)))
-		rc = err_set(e, "the nodes' command has an invalid --node");
-	if (rc == 0 && declared && (!names || strcmp(names, declared) != 0))
-		rc = err_set(e, "the tests of %s need the nodes %s, each with its server from lab.txt", spec->lab->id, declared);
-	arena_done(&a);
-	return rc;
+	const struct run_spec *spec = p->spec;
+	struct slice names = spec->compose ? buf_as_slice(&spec->compose->node_names) :
+		slice_of(server_node_names(&p->arena, spec->argv));
+	const char *declared = node_names_of(spec->lab->id);
+	if (declared && !slice_is(names, declared))
+		return err_set(e, "the tests of %s need the nodes %s, each with its server from lab.txt", spec->lab->id, declared);
+	if (names.n && !lanes_name_nodes(&p->lanes, names))
+		return err_set(e, "the names %.*s do not fit a cluster of %d", SLICE_ARG(names), p->lanes.nodes);
+	p->lanes.first = names.n ? 1 : p->lanes.first;
+	return 0;
 }
 
 static void set_up(struct play *p, const struct run_spec *spec, struct result *r)
@@ -330,7 +319,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		swarm_draw(p);
 	const struct scenario *saved = saved_run_of_test(p->test);
 	uint64_t seed = play_seed(p);
-	node_names_init_lanes(&p->lanes, own_names(&p->arena, spec), nodes_of(spec), saved ? (int)saved->first : spec->first);
+	lanes_init(&p->lanes, spec->nodes ? spec->nodes : p->test->nodes, saved ? (int)saved->first : spec->first);
 	if (p->test->etcd)
 		lanes_use_etcd(&p->lanes);
 	p->trace = trace_new(&p->arena, &p->lanes);
@@ -607,7 +596,7 @@ static int accept_verdict(struct play *p, struct err *e)
 
 static int run_open(struct play *p, struct run_repeats *repeats, keep_fn keep, void *ctx, struct err *e)
 {
-	if (sdk_check_command(p->spec->cwd, p->spec->argv, e) != 0)
+	if (name_nodes(p, e) != 0 || sdk_check_command(p->spec->cwd, p->spec->argv, e) != 0)
 		return -1;
 	struct run_attempt attempt = run_attempt_begin(p, repeats);
 	/* Before the fabric keeps this thread on one core: the writer's thread is to use the others. */
@@ -705,9 +694,6 @@ static int run_once(const struct run_spec *spec, struct run_repeats *repeats, st
 
 int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
 {
-	*r = (struct result){ .verdict = VERDICT_WORLD };
-	if (check_names(spec, e) != 0)
-		return -1;
 	writes_allow_placeholders(true);
 	struct run_repeats repeats = { .left = SUSPENSION_REPEATS_MAX };
 	int rc;
