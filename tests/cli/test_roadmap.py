@@ -49,7 +49,10 @@ class Roadmap(Case):
         self.assertEqual(planned("--months 6"), path)
         self.assertEqual(planned("--months 12"), list(self.labs))
         self.assertEqual(planned("--months 12 --main-path"), path)
-        self.assertIn("dlab guide capstone", self.dlab("plan --months 12"))
+        plan = self.dlab("plan --months 12")
+        self.assertIn("dlab guide capstone", plan)
+        self.assertIn("**cap**, final test", plan)
+        self.assertNotIn("part storm", plan)
         self.dlab("plan --all --main-path", status=2)
 
     def test_next_follows_the_lab_that_was_tested_until_it_is_done(self):

@@ -7,6 +7,7 @@
 #include "course_text.h"
 #include "course_view.h"
 #include "ical.h"
+#include "study.h"
 
 struct schedule {
 	const struct course *course;
@@ -68,8 +69,12 @@ static void add_task(struct buf *b, const struct schedule *s, const struct assig
 	const char *mark = s->code;
 	if (part) {
 		char *word = catalogue_part_word(lab, part);
-		buf_printf(b, "part %s, %s. %sdlab guide %s %s%s, then %sdlab test %s -t %s%s\n", part->id, part->title, mark,
-			lab->id, part->id, mark, mark, lab->id, word, mark);
+		if (study_part_number(lab, part))
+			buf_printf(b, "part %s, %s. %sdlab guide %s %s%s, then ", part->id, part->title, mark, lab->id, part->id,
+				mark);
+		else
+			buf_printf(b, "final test, %s. ", part->title);
+		buf_printf(b, "%sdlab test %s -t %s%s\n", mark, lab->id, word, mark);
 		free(word);
 		return;
 	}

@@ -14,6 +14,7 @@
 #include "pager.h"
 #include "plan.h"
 #include "roadmap.h"
+#include "study.h"
 
 extern const struct command cmd_plan;
 
@@ -141,7 +142,9 @@ static void add_part(struct weeks *w, const struct task *t, bool goes_on, struct
 	char *word = t->part ? catalogue_part_word(t->lab, t->part) : NULL;
 	buf_printf(b, "- [ ] %s**%s**%s, ", goes_on ? "Continue " : "", lab,
 		t->opens && !goes_on && roadmap_is_elective(t->lab) ? " (elective)" : "");
-	if (t->part)
+	if (t->part && !study_part_number(t->lab, t->part))
+		buf_printf(b, "final test: %s. `dlab test %s -t %s`\n", t->part->title, lab, word);
+	else if (t->part)
 		buf_printf(b, "part %s: %s. `dlab guide %s %s`, then `dlab test %s -t %s`\n", t->part->id, t->part->title, lab,
 			t->part->id, lab, word);
 	else
