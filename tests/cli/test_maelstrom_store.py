@@ -113,6 +113,12 @@ class Results(Store):
         self.assertAlmostEqual(net["servers"]["msgs-per-op"], servers / len(invoked), 6)
         self.assertAlmostEqual(net["all"]["msgs-per-op"], (clients + servers) / len(invoked), 6)
 
+    def test_a_request_that_is_forwarded_unchanged_is_a_message_between_servers(self):
+        self.maelstrom("unique-ids", SMALL, "relays")
+        forwarded = [event["node"] for event in self.history() if event["type"] == "invoke"].count("n1")
+        self.assertGreater(forwarded, 0)
+        self.assertEqual(self.results()["net"]["servers"]["msg-count"], forwarded)
+
     def test_lost_elements(self):
         self.maelstrom("broadcast", SMALL, "local", status=1)
         workload, last_read = self.results()["workload"], self.values("ok", "read")[-1]
