@@ -32,6 +32,22 @@ otlp_schema() (
 		tar xzf ./*.tgz package/build/protos && mkdir -p "${schema%/*}" && mv package/build/protos "$schema" &&
 		echo "Fetched the OTLP schema with npm, into $schema."
 )
+# Debian 13's package also runs on Debian 12. It comes from this system's mirror, and apt's own lists stay unchanged.
+unpack_compose() ( # unpack_compose PREFIX
+	# shellcheck disable=SC2016 # apt expands it
+	mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' 'Release: bookworm' 'Component: main' \
+		2>/dev/null | head -n 1)
+	[ -n "$mirror" ] && work=$(mktemp -d) || exit 1
+	trap 'rm -rf "$work"' EXIT
+	cd "$work" && mkdir lists || exit 1
+	echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >sources.list
+	private_apt() {
+		apt-get -qq -o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=- \
+			-o Dir::State::Lists="$work/lists" -o Dir::Cache="$work" -o APT::Sandbox::User="$(id -un)" "$@" >/dev/null
+	}
+	private_apt update && private_apt download docker-compose/trixie && dpkg-deb -x ./*.deb package &&
+		install -D package/usr/libexec/docker/cli-plugins/docker-compose "$1/bin/docker-compose"
+)
 # Debian 12 has only Compose 1, which dlab cannot use. tests/docker/engine.py looks in this folder.
 compose() (
 	prefix=$root/build/compose
@@ -41,7 +57,8 @@ compose() (
 	done
 	command -v micromamba >/dev/null && mkdir -p "$root/build" &&
 		micromamba create -q -y -p "$prefix" --override-channels -c conda-forge docker-compose >/dev/null &&
-		echo "Installed Docker Compose with micromamba, into $prefix."
+		echo "Installed Docker Compose with micromamba, into $prefix." && exit 0
+	unpack_compose "$prefix" && echo "Unpacked Debian 13's Docker Compose into $prefix."
 )
 
 want gcc command -v "${CC:-cc}"
@@ -101,7 +118,7 @@ case $1 in docker)
 	# An engine that somebody else runs will do; without one, root starts its own.
 	[ "$(id -u)" != 0 ] || docker info 2>/dev/null | grep -q 'Server Version' || want docker.io command -v dockerd
 	[ "$(id -u)" != 0 ] || want debootstrap command -v debootstrap
-	compose || echo "Docker Compose 2 is missing, and micromamba is too or could not install it. Its tests will be skipped."
+	compose || echo "Docker Compose 2 is missing, and could not be installed. Its tests cannot run."
 	;;
 esac
 case $1 in all | lint)
