@@ -20,13 +20,19 @@ jobs:
       matrix:
         command: ${{ fromJSON(inputs.release && '[".ci/run", "make release-check"]' || '[".ci/run"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.command == '.ci/run' && 90 || 240 }}
+    timeout-minutes: 240 # each command takes 60 to 90 minutes on two slow cores
+    env:
+      REQUIRE_DOCKER: 1 # without an engine or Compose, the tests fail instead of being skipped
     container:
       image: debian:12
       # The tests create namespaces, trace processes and start their own Docker engine, which cannot store its
-      # images on the container's file system. --init collects the processes that the tests kill.
-      options: --privileged --init --volume /var/lib/docker
+      # images on the container's file system. With cgroup v2, it can set limits only in the host's cgroup namespace.
+      # --init collects the processes that the tests kill.
+      options: --privileged --init --volume /var/lib/docker --cgroupns host
     steps:
+      # The runner mounts its socket into every job's container, but its engine cannot see that container's folders.
+      - name: Remove the runner's Docker socket
+        run: umount /var/run/docker.sock && rm /var/run/docker.sock
       - name: Install Git and make
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make npm
       - uses: actions/checkout@v7

@@ -41,6 +41,12 @@ def docker(*words, **more):
     return call("docker", *words, **more)
 
 
+def fail_if_required(missing):
+    """Where Docker is expected, a skipped test would go unnoticed."""
+    if missing and os.environ.get("REQUIRE_DOCKER"):
+        sys.exit(f"FAILED: REQUIRE_DOCKER is set, but {missing}")
+
+
 def find_compose():
     """The command of a Compose of version 2 or later, or None. One from tools/install.sh is added to PATH for dlab."""
     installed = ROOT / "build/compose/bin"
@@ -50,6 +56,7 @@ def find_compose():
         version = call(*command, "version", "--short")
         if version.returncode == 0 and not re.match(r"v?1\.", version.stdout):
             return command
+    fail_if_required("Docker Compose 2 is not installed")
     return None
 
 
@@ -100,7 +107,10 @@ class Engine:
 
     def __init__(self):
         self.process = None
-        self.missing = self.start() or self.need_base() or self.need_containers()
+        self.missing = self.start() or self.need_base() or self.need_containers() or self.need_our_folders()
+        if self.missing:
+            self.stop()
+        fail_if_required(self.missing)
 
     def start(self):
         if docker("info").returncode == 0 and "Server Version" in docker("info").stdout:
@@ -158,6 +168,15 @@ class Engine:
         """An engine may come up where its containers do not: without the rights for their file systems, or for their network."""
         tried = docker("run", "--rm", BASE, "true")
         return None if tried.returncode == 0 else f"no container runs here: {tried.stdout.strip()[-300:]}"
+
+    @staticmethod
+    def need_our_folders():
+        """An engine whose socket is mounted into our container looks for folders on its own host."""
+        with tempfile.TemporaryDirectory(prefix="dlab-probe-") as folder:
+            if docker("run", "--rm", "--mount", f"type=bind,src={folder},dst=/probe", BASE, "true").returncode == 0:
+                return None
+        return ("the running Docker engine cannot mount the tests' folders. In a privileged container, "
+                "run `umount /var/run/docker.sock`, and the tests will start their own")
 
     @staticmethod
     def missing_image(name):
