@@ -11,6 +11,7 @@
 #include "maelstrom.h"
 #include "registry.h"
 #include "scenario_test.h"
+#include "sdk_version.h"
 #include "test_alias.h"
 #include "text.h"
 #include "workload_labs.h"
@@ -370,7 +371,7 @@ static int find_command(struct rerun *a, const struct workspace *w, const char *
 	else
 		err_errno(e, "cannot enter the run's working directory (%s)", a->cwd ? a->cwd : ".");
 	command_free(stored);
-	return a->argv ? 0 : -1;
+	return a->argv ? sdk_check_command(a->cwd, a->argv, e) : -1;
 }
 
 int rerun_open_free(struct rerun *a, const struct workspace *w, const char *path, struct store_run *r, char **after,

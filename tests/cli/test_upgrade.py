@@ -91,7 +91,7 @@ class Refusal(Fixture):
     RAFT = "test raft -t elect-one -t persist-all -t snap-bounded -j 1"
 
     def refused(self, command, reason="is the SDK of dlab 0.1.0", **options):
-        output = self.dlab(command, status=(1, 2, 3), **options)
+        output = self.dlab(command, status=2, **options)
         self.assertEqual(output.unwrapped.count(reason), 1, output)
         self.assertLess(len(output.splitlines()), 8, output)
         return output

@@ -15,6 +15,7 @@
 #include "live.h"
 #include "record.h"
 #include "scenario_files.h"
+#include "sdk_version.h"
 #include "serve_options.h"
 #include "share_link.h"
 #include "text.h"
@@ -319,6 +320,9 @@ static int run(int argc, char **argv)
 		return rc;
 	if (words.n == 0 && o.notes)
 		return follow_notes();
+	struct err e = { "" };
+	if (sdk_check_command(".", words.after, &e) != 0)
+		return cmd_usage(&cmd_demo, "%s", e.text);
 	demo_list_open(&demos);
 	rc = words.n ? play_named(&demos, &o, &words) : list(&demos);
 	demo_list_close(&demos);

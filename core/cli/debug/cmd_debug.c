@@ -11,7 +11,6 @@
 #include "node_steps.h"
 #include "runfile.h"
 #include "scratch.h"
-#include "sdk_version.h"
 #include "step_list.h"
 #include "store_meta.h"
 
@@ -199,9 +198,7 @@ static int prepare(struct session *s, struct err *e)
 		return err_wrap(e, "this run cannot be replayed under a debugger");
 	if (choose_step(s, e) != 0)
 		return -1;
-	if (rerun_open_free(&s->rerun, s->workspace, s->path, s->file, s->options->command, e) != 0)
-		return -1;
-	return sdk_check_command(s->rerun.cwd, s->rerun.argv, e);
+	return rerun_open_free(&s->rerun, s->workspace, s->path, s->file, s->options->command, e);
 }
 
 static int open_run(const struct options *o, const struct workspace *w, const char *path)

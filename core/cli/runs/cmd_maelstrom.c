@@ -8,6 +8,7 @@
 #include "maelstrom_options.h"
 #include "maelstrom_store.h"
 #include "report.h"
+#include "sdk_version.h"
 #include "status_line.h"
 #include "text.h"
 #include "workspace.h"
@@ -74,7 +75,7 @@ static int prepare(struct session *s, const struct workspace *w, struct err *e)
 		err_errno(e, "cannot find the current folder");
 		return cmd_world(e);
 	}
-	if (!(s->argv = resolve_node(c, s->cwd, e)))
+	if (!(s->argv = resolve_node(c, s->cwd, e)) || sdk_check_command(s->cwd, s->argv, e) != 0)
 		return cmd_usage(&cmd_maelstrom, "%s", e->text);
 	s->repeat = repeat_command(c);
 	s->spec = (struct run_spec){ .fabric = fabric_find(c->fabric), .argv = s->argv, .cwd = s->cwd,

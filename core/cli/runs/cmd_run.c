@@ -31,6 +31,7 @@
 #include "report.h"
 #include "road.h"
 #include "runfile.h"
+#include "sdk_version.h"
 #include "served_run.h"
 #include "server_lab.h"
 #include "server_node.h"
@@ -378,8 +379,9 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		return cmd_world(&e);
 	if (o->box)
 		box_use_path();
-	if (!words->after && words->n && build_node(w, words->word[0], o->box ? box_build : command_run) != 0)
-		return EXIT_FAILED;
+	int rc = !words->after && words->n ? build_node(w, words->word[0], o->box ? box_build : command_run) : 0;
+	if (rc != 0)
+		return rc;
 	const struct lab *named = words->n ? course_whole_lab(catalogue_lab(words->word[0])) : NULL;
 	if (check_listen(o, named) != 0)
 		return EXIT_USAGE;
@@ -421,8 +423,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		cwd = words->after ? realpath(".", NULL) : xstrdup(w->root);
 		command = cwd ? find_argv(w, words, cwd, &e) : NULL;
 	}
-	int rc;
-	if (command) {
+	if (command && sdk_check_command(cwd, command, &e) == 0) {
 		bool is_raw = (o->sockets && !servers) || (named && named->kind == LAB_SOCKETS);
 		const struct lab *lab = is_raw ? &lab_raw : &lab_lines;
 		struct test test = lab->tests[0];
