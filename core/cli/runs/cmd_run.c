@@ -18,6 +18,7 @@
 #include "compose_project.h"
 #include "course_view.h"
 #include "docker_image.h"
+#include "exercise.h"
 #include "fallback.h"
 #include "file_list.h"
 #include "jobs.h"
@@ -385,7 +386,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	const struct lab *named = words->n ? course_whole_lab(catalogue_lab(words->word[0])) : NULL;
 	if (check_listen(o, named) != 0)
 		return EXIT_USAGE;
-	bool servers = named && !words->after && lab_has_servers(named);
+	bool servers = runs_lab_servers(named, words->after);
 	bool reference = named && !words->after && !servers && !w->doc;
 	int nodes = o->nodes ? (int)o->nodes : usual->nodes;
 	bool wants_settings = !o->test || strcmp(o->test, "none") != 0;
@@ -411,7 +412,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	char *cwd, **command;
 	if (servers) {
 		cwd = xstrdup(registry_folder(named->id));
-		command = server_lab_command(named, &e);
+		command = exercise_command(w, named, words->after, fabric->in_containers || o->box, &e);
 	} else if (serves_an_image(o, words)) {
 		if (!(command = server_image_command(o->image, words->after, &o->listen_port, &e)))
 			return cmd_world(&e);
