@@ -213,7 +213,7 @@ static void pg_report(struct reading *r, struct slice name, const char *suffix, 
 	for (size_t i = 0; i < keyword.n; i++)
 		type[i] = (char)toupper(type[i]);
 	if (strcmp(type, "ERROR") == 0) /* it outweighs the results before it */
-		strcpy(r->out->name, type);
+		snprintf(r->out->name, sizeof r->out->name, "%s", type);
 	if (name.n)
 		decoded_add(r->out, type, "", buf_as_slice(&label));
 	else if (!r->out->text[0])
@@ -271,7 +271,7 @@ static bool pg_is_from_client(struct slice s)
 	struct slice last = pg_last_message(s, false);
 	if (code >> 16 == PG_VERSION)
 		return memmem(s.s, s.n, "user", sizeof "user");
-	return (code >= PG_CANCEL && code <= PG_GSS) || (payload_span(last, "Qp") && !last.s[last.n - 1]) ||
+	return (code >= PG_CANCEL && code <= PG_GSS) || (payload_span(last, "Qp") && !s.s[s.n - 1]) ||
 		(slice_eq(last, SLICE("S\0\0\0\4")) && s.n > last.n);
 }
 
