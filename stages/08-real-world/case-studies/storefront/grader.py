@@ -50,7 +50,8 @@ class Books:
         for op in history:
             if op.type == "buy":
                 self.attempts[op.request["order"]].append(op)
-        self.attempts[self.final.reply["order"]].append(self.final)
+            elif op.type == "inspect":
+                self.attempts[self.final.reply["order"]].append(op)
         for order, amount in self.final.reply["charges"]:
             self.charges[order].append(amount)
         self.confirmed = [(order, op) for order, ops in self.attempts.items() for op in ops if "paid" in op.reply]
@@ -196,7 +197,7 @@ class DoubleCharge(Directed):
     SHARED_ORDER = 7
 
     def first(self, draw: Draw) -> Body:
-        return buy(1) if draw.client == 1 else PRICE
+        return buy(draw.unique) if draw.client == 1 else PRICE
 
     def after(self, op: Operation) -> FollowUp | None:
         if op.client == 1:
@@ -249,7 +250,7 @@ class LostMail(Directed):
     """The purchases end before the services crash, and one more follows when the queue is back."""
 
     def first(self, draw: Draw) -> Body:
-        return buy(1)
+        return buy(draw.unique)
 
     def after(self, op: Operation) -> FollowUp | None:
         if self.ms(op) < QUEUE_DOWN_BUYS_UNTIL_MS - ANSWER_MS:
@@ -268,7 +269,7 @@ class SlowPayments(Directed):
     """Client 1 keeps looking at the price, while all others keep buying."""
 
     def first(self, draw: Draw) -> Body:
-        return PRICE if draw.client == 1 else buy(draw.client)
+        return PRICE if draw.client == 1 else buy(draw.unique)
 
     def after(self, op: Operation) -> FollowUp | None:
         if op.client == 1:
