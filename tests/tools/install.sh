@@ -179,6 +179,7 @@ services="" masked=""
 for package in $need; do
 	case $package in
 	etcd-server) services="$services etcd" ;;
+	nginx-light) services="$services nginx" ;;
 	postgresql | postgresql-[0-9]*) services="$services postgresql" ;;
 	*-server | docker-registry) services="$services $package" ;;
 	esac

@@ -193,7 +193,7 @@ class Queue:
     def __init__(self, timeout: float) -> None:
         self.socket = socket.create_connection((address("queue"), QUEUE_PORT), timeout)
         self.input = self.socket.makefile("rb")
-        self.inbox = "re." + os.urandom(3).hex()
+        self.inbox = "_INBOX." + os.urandom(3).hex()
         self.send(f'CONNECT {{"verbose":false}}\r\nSUB {self.inbox} 1')
 
     def fileno(self) -> int:
