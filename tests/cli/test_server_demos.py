@@ -100,6 +100,26 @@ subject: off
 caption: The end.
 expect up n1
 """
+AFRESH = """scenario: 1
+lab: echo
+nodes: 1
+
+caption: The first subject.
+view: flow
+messages: echo = echo {echo}
+n1 echo echo=early
+subject: The second one
+
+caption: It begins.
+n1 echo echo=late
+claim: n1 answered
+
+caption: It goes on.
+go 1s
+
+caption: Its plot.
+view: plot
+"""
 VIEWS = "network", "logs", "operations", "timeline"
 CALLS = ["POST /buy order=2", "GET price for order 2", "POST /order price=5 order=2", "POST /charge amount=5 order=2",
          "INSERT INTO charges VALUES 2", "INSERT INTO orders VALUES 2", "PUB placed 2", "MSG placed 2"]
@@ -121,6 +141,13 @@ class ServerDemo(Case):
         for check in self.check_flow, self.check_types, self.check_wrong_replies, self.check_plot:
             with self.subTest(check.__name__):
                 check()
+
+    def test_a_subject_that_ends_a_step_clears_the_picture(self):
+        (self.work / "a.scenario").write_text(AFRESH)
+        self.dlab("demo a.scenario --record run.db")
+        self.assertNotRegex(self.screen(2), "early|The second one")
+        self.assertEqual(re.findall(r"echo (early|late)", self.screen(3)), ["late"])
+        self.assertIn("ok: 1 ", self.screen(4))
 
     def check_flow(self):
         for size in "80x24", "120x35":

@@ -16,6 +16,15 @@ static enum view view_named(const char *name)
 	return VIEW_CLUSTER;
 }
 
+/* A subject that is announced before a caption, and so has no claims yet, begins on an empty picture. */
+static struct script_place subject_begin(const struct demo_script *s, const struct script_step *step)
+{
+	const char *subject = step->finding.subject;
+	while (subject && step > s->steps && step[-1].finding.subject && strcmp(step[-1].finding.subject, subject) == 0)
+		step--;
+	return subject && !step->finding.claims_n ? step->begin : (struct script_place){ 0 };
+}
+
 void demo_show_step(struct dash *d, const struct demo_script *s, size_t step)
 {
 	const char *name = view_of_step(s, step + 1);
@@ -26,7 +35,8 @@ void demo_show_step(struct dash *d, const struct demo_script *s, size_t step)
 	}
 	d->narration = (struct narration){ .title = s->title, .say = s->steps[step].caption,
 		.gate = s->steps[step].question, .keys = DEMO_GATE_KEYS, .step = (int)step + 1, .steps = (int)s->steps_n,
-		.labels = { s->steps[step].messages, s->steps[step].cells, s->steps[step].timers }, .script = s };
+		.labels = { s->steps[step].messages, s->steps[step].cells, s->steps[step].timers }, .script = s,
+		.since = subject_begin(s, &s->steps[step]) };
 }
 
 void demo_goto(struct dash *d, struct script_place place)

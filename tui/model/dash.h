@@ -9,6 +9,7 @@
 #define DLAB_DASH_H
 
 #include "controls.h"
+#include "demo_script.h"
 #include "explanation.h"
 #include "filter.h"
 #include "grid.h"
@@ -86,6 +87,7 @@ struct narration {
 	int step, steps;
 	const char *keys; /* how to continue; NULL while the step plays */
 	struct label_lists labels; /* what Network and Flow show */
+	struct script_place since; /* Flow's diagram and the plot leave out what came before */
 	const struct demo_script *script; /* borrowed; for the claims of its steps */
 	bool branch;      /* the presenter has left the script at `step` */
 };

@@ -313,10 +313,10 @@ static void add_event(struct reader *r, const struct event *e)
 		add_node_event(r, e);
 }
 
-void excerpt_read(struct excerpt *x, struct source *s, const struct label_lists *lists, uint64_t last)
+void excerpt_read(struct excerpt *x, struct source *s, const struct label_lists *lists, uint64_t since, uint64_t last)
 {
 	struct reader r = { .x = x, .source = s, .lanes = source_lanes(s), .lists = lists };
-	*x = (struct excerpt){ .first = last > EXCERPT_EVENTS ? last - EXCERPT_EVENTS + 1 : 1 };
+	*x = (struct excerpt){ .first = last > since + EXCERPT_EVENTS ? last - EXCERPT_EVENTS + 1 : since + 1 };
 	for (uint64_t q = x->first; q <= last; q++) {
 		const struct event *e = source_at(s, q);
 		if (e)

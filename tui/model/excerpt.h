@@ -49,8 +49,8 @@ struct excerpt {
 	int tones;
 };
 
-/* Reads the events up to and including `last`. */
-void excerpt_read(struct excerpt *, struct source *, const struct label_lists *, uint64_t last);
+/* Reads the events that follow `since`, up to and including `last`. */
+void excerpt_read(struct excerpt *, struct source *, const struct label_lists *, uint64_t since, uint64_t last);
 void excerpt_done(struct excerpt *);
 /* Whether a name in `messages:` selects the event. Among servers, * is every message that has a row in Flow, and
  * `data` is every one of those that has a payload. `packet` is NULL for other messages. */

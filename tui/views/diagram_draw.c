@@ -279,7 +279,8 @@ bool diagram_draw(struct dash *dash, struct grid *g, struct rect r)
 	struct diagram d;
 	int top = r.h >= ROOMY_H ? 3 : 1;
 	struct rect body = { r.x + 1, r.y + top, r.w - 2, r.h - top - (top > 1) };
-	excerpt_read(&x, dash->source, &dash->narration.labels, dash->at);
+	uint64_t since = dash->narration.since.seq;
+	excerpt_read(&x, dash->source, &dash->narration.labels, since, dash->at);
 	int gap_min = int_max(GAP_MIN, lanes_name_width(source_lanes(dash->source)) + 2); /* no name is cut */
 	bool fits = diagram_plan(&d, &x, source_lanes(dash->source), body.w / gap_min, body.h);
 	if (fits) {
@@ -287,7 +288,7 @@ bool diagram_draw(struct dash *dash, struct grid *g, struct rect r)
 		struct canvas c = { &s, g, &d, body, body.w / d.columns, step_start_ns(dash, &x) };
 		for (int i = 0; i < d.columns; i++)
 			draw_title(&c, d.lane[i], r.y + top / 2);
-		overflow_scroll(g, (struct rect){ r.x, body.y, r.w, body.h }, d.first_row > 0 || x.first > 1, false);
+		overflow_scroll(g, (struct rect){ r.x, body.y, r.w, body.h }, d.first_row > 0 || x.first > since + 1, false);
 		struct rect clip = grid_clip(g, body);
 		draw_lifelines(&c);
 		draw_entries(&c);

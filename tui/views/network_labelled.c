@@ -260,7 +260,7 @@ static void draw_messages(const struct cluster_state *s, const struct network_la
 	struct { const struct excerpt_entry *m; double part; } drawn[LABELS_MAX];
 	struct excerpt x;
 	int n = 0;
-	excerpt_read(&x, s->d->source, &s->d->narration.labels, s->d->at);
+	excerpt_read(&x, s->d->source, &s->d->narration.labels, 0, s->d->at);
 	omitted->messages += count_earlier(s, &x);
 	for (const struct excerpt_entry *m = x.entry; m < x.entry + x.entries; m++) {
 		if (m->kind != EXCERPT_MESSAGE || m->fate == MESSAGE_DELIVERED ||

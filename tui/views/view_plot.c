@@ -315,7 +315,8 @@ static int draw_totals(const struct canvas *c, int y, int bars_h)
 
 void view_plot(struct dash *d, struct grid *g, struct rect r)
 {
-	struct canvas c = canvas_of(d, g, (struct rect){ r.x, r.y, r.w - 1, r.h }, d->from_ns, d->to_ns);
+	int64_t from_ns = d->to_ns > d->from_ns ? d->from_ns : d->narration.since.t_ns;
+	struct canvas c = canvas_of(d, g, (struct rect){ r.x, r.y, r.w - 1, r.h }, from_ns, d->to_ns);
 	struct heights s = heights_of(&c.w, r.h, d->narration.say);
 	draw_legend(&c, r.x, r.y);
 	int y = draw_faults(&c, r.y + 1, s.merged), first = s.more ? d->node / s.nodes * s.nodes : 0;
