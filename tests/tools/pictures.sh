@@ -25,6 +25,10 @@ cd "$box"
 "$dlab" open raft/log-rejoin --view logs --size 110x20 --still "$to/dashboard-logs.svg"
 "$dlab" open raft/log-rejoin --view cluster --size 110x26 --still "$to/dashboard-cluster.svg"
 
+# One purchase through the shop. It comes from the demo's recording, so it needs no servers.
+"$dlab" demo "$root/stages/08-real-world/case-studies/storefront/demo.db" --step 5 --size 110x26 \
+	--record "$to/storefront-purchase.svg"
+
 # The animation at the top of the README: the middle of the split-brain demo, with captions for a loop of under 20 s.
 sed '/^caption:/,$d' "$root/stages/04-consensus/raft/split-brain.scenario" > two-leaders.scenario
 cat >> two-leaders.scenario <<'END'
