@@ -91,7 +91,10 @@ static void count_outcome(struct audience *a, int node, enum visitor_outcome out
 static void on_visitor_call_ended(void *ctx, const struct call_result *result)
 {
 	struct visitor_call *call = ctx;
+	const char *tag = http_header(call->request, "Dlab-Tag");
 	call->visitor->pending--;
+	call->visitor->last_tag = tag ? strtoll(tag, NULL, 10) : 0;
+	call->visitor->last_call_seq = result->call_seq;
 	count_outcome(call->audience, call->node, visitor_outcome_of(result));
 	http_respond_with_result(call->request, result);
 	free(call);

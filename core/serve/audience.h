@@ -20,6 +20,8 @@ struct visitor {
 	int64_t seen_ns; /* in real time, like the two below; 0: the seat has never been used */
 	int64_t requests_ns, refreshes_ns; /* when each allowance is full again */
 	int pending;     /* requests; they stay with the seat if it changes hands */
+	int64_t last_tag;       /* the header Dlab-Tag of the last request that has ended; a reload loses its reply */
+	uint64_t last_call_seq; /* that request in the trace */
 };
 
 /* All zero but for the nodes. */

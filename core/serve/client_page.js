@@ -21,7 +21,7 @@
 /** @typedef {AnsweredFeed | Poll & { reply?: undefined }} Feed */
 /** @typedef {{ rule: string, seen: string, excuse: string, evidence: number[] }} Violation */
 /** @typedef {{ run: number, node: string, paused: boolean, stopped: boolean, feeds: Record<string, Feed[] | undefined>,
- *   violation?: Violation }} State */
+ *   last_call: { tag: number, event: number }, violation?: Violation }} State */
 
 /** @typedef {keyof typeof OUTCOMES} Outcome */
 /** One request in the visitor's history. `send` sets the optional fields at the end.
@@ -41,6 +41,7 @@ const PAYLOADS = ["value", "text", "message", "element", "word"];
 const OUTCOMES = {
   waiting: "… Waiting for a reply",
   ok: "✓ Succeeded",
+  missing: "✓ The key has no value",
   refused: "✗ Refused: it did not take effect",
   unsent: "✗ Not sent",
   unknown: "? Outcome unknown: it may or may not take effect",
@@ -120,7 +121,7 @@ function loadVisitor() {
   }
 }
 
-// After a reload, a pending request's reply is lost.
+// After a reload, a pending request's reply is lost, and `refresh` finds only its event.
 function saveVisitor() {
   const history = visitor.history.map(entry => entry.outcome === "waiting" ? { ...entry, outcome: "unknown" } : entry);
   try {
@@ -133,10 +134,11 @@ function saveVisitor() {
 /** @param {string} path @param {AbortSignal} signal @param {Message} [body] */
 async function call(path, signal, body) {
   const ownEvents = visitor.history.filter(isPost).map(entry => entry.events[0]).join(" ");
+  const tag = String(visitor.history[0]?.began); // a request is the newest entry when it is sent
   const response = await fetch("page/" + path, {
     method: body ? "POST" : "GET",
     body: body && JSON.stringify(body),
-    headers: { "Dlab-Visitor": visitor.id, "Dlab-Node": visitor.node, "Dlab-Events": ownEvents },
+    headers: { "Dlab-Visitor": visitor.id, "Dlab-Node": visitor.node, "Dlab-Events": ownEvents, "Dlab-Tag": tag },
     signal,
   });
   return { status: response.status, headers: response.headers, body: parseJson(await response.text()) };
@@ -376,6 +378,8 @@ function describeOutcome(entry) {
   const { answer, success } = declarationOf(entry.request.type);
   if (entry.outcome === "waiting" && state.stopped) return "… Waiting for the clock to run again";
   if (entry.outcome === "unknown" && entry.reads) return "? No answer";
+  if (entry.outcome === "refused" && entry.reads) return "✗ Refused";
+  if (entry.outcome === "missing" && !("key" in entry.request)) return "✓ Nothing was found";
   if (entry.outcome !== "ok") return OUTCOMES[entry.outcome];
   if (success) return `✓ ${success}`;
   return !entry.reads && answer.some(({ type }) => type === "bool") ? "Answered" : OUTCOMES.ok;
@@ -397,9 +401,11 @@ function drawEntry(entry) {
 }
 
 /** A proxy's error, or dlab's own refusal, names no events.
- * @param {{ status: number, body: Message }} response @param {number[] | undefined} events @returns {Outcome} */
-function outcomeOf(response, events) {
+ * @param {{ status: number, body: Message }} response @param {number[] | undefined} events @param {boolean} reads
+ * @returns {Outcome} */
+function outcomeOf(response, events, reads) {
   if (response.status === 200) return "ok";
+  if (reads && response.body.code === NO_SUCH_KEY) return "missing";
   if (response.status === 504 || response.body.type !== "error") return "unknown";
   return events ? "refused" : "unsent";
 }
@@ -423,13 +429,14 @@ function rememberValues(request, reply) {
   }
 }
 
-/** @param {string} node @param {Message} request @returns {Promise<Partial<Entry>>} */
-async function exchange(node, request) {
+/** @param {Entry} entry @returns {Promise<Partial<Entry>>} */
+async function exchange({ node, request, reads }) {
+  if (failure) return { outcome: "unsent", reply: { text: "Try again when this page has reconnected." } };
   try {
     const response = await callWithLimit(`${node}/${request.type}`, request);
     const events = response.headers.get("Dlab-Events")?.split(" ").map(Number);
-    return { outcome: outcomeOf(response, events), reply: response.body, asked: response.headers.get("Dlab-Node"),
-      events: events ?? [] };
+    return { outcome: outcomeOf(response, events, reads), reply: response.body,
+      asked: response.headers.get("Dlab-Node"), events: events ?? [] };
   } catch {
     return { outcome: "unknown", reply: { text: "dlab did not respond" } };
   }
@@ -440,10 +447,11 @@ async function send(node, form, request) {
   /** @type {Entry} */
   const entry = { node, request, reads: form.reads, all: form.all, run: state.run, began: Date.now(),
     outcome: "waiting", events: [] };
-  visitor.history = [entry, ...visitor.history].filter((kept, i) => i < HISTORY_LENGTH || isEvidence(kept));
+  visitor.history = [entry, ...visitor.history].filter((kept, i) => // a post is marked only while it has an entry
+    i < HISTORY_LENGTH + (isPost(kept) ? LIST_LENGTH : 0) || isEvidence(kept));
   saveVisitor();
   draw();
-  Object.assign(entry, await exchange(node, request), { ended: Date.now() });
+  Object.assign(entry, await exchange(entry), { ended: Date.now() });
   if (entry.outcome === "ok") rememberValues(request, entry.reply);
   saveVisitor();
   draw();
@@ -480,6 +488,11 @@ function fieldValue(field, text) {
   }
 }
 
+/** dlab's integers have 64 bits.
+ * @param {Json} value @returns {boolean} */
+const isTooLarge = value => !isScalar(value) ? Object.values(value).some(isTooLarge) :
+  typeof value !== "string" && Math.abs(Number(value?.rawJSON ?? value)) >= 2 ** 63;
+
 /** @param {Field} field @param {Form} form */
 function buildInput(field, form) {
   const input = element("input", "");
@@ -490,8 +503,11 @@ function buildInput(field, form) {
   if (field.source?.startsWith("$")) input.dataset.follows = field.source.slice(1);
   else if (form.reads && field.name === "key") input.dataset.follows = "key";
   if (input.value) input.onfocus = () => input.select();
-  input.oninput = () =>
-    input.setCustomValidity(input.value && fieldValue(field, input.value) === undefined ? advice : "");
+  input.oninput = () => {
+    const value = input.value && fieldValue(field, input.value);
+    input.setCustomValidity(isTooLarge(value) ? "The number is too large. Use at most 18 digits." :
+      value === undefined ? advice : "");
+  };
   return input;
 }
 
@@ -501,7 +517,8 @@ async function submit(node, form, inputs) {
   for (const { field, input } of inputs.filter(({ input }) => input.value))
     request[field.name] = fieldValue(field, input.value);
   for (const { name } of form.fields.filter(isContext)) request[name] = contexts.get(contextKey(name, request));
-  if (!mayHaveWritten(await send(node, form, request))) return;
+  const entry = await send(node, form, request);
+  if (!mayHaveWritten(entry) || !entry.events.length) return; // without events, it may not have reached dlab
   inputs.forEach(({ field, input }, i) => {
     if (!isRenewed(field) || input.value !== typed[i]) return;
     input.value = initialText(field);
@@ -583,6 +600,8 @@ function build() {
   document.title = lab.id ? `${lab.id} · dlab` : "dlab";
   fill($("h1"), lab.id ?? "dlab");
   fill($("#title"), lab.title);
+  fill($("#task"), lab.shared ? "Send a request to your node, and compare what you see with your neighbours." :
+    "Send a request to one node, and see what the others return.");
   columns.clear();
   $("#nodes").replaceChildren(...lab.nodes.map(buildColumn));
   $("#tabs").replaceChildren(...lab.nodes.map(buildTab));
@@ -597,11 +616,11 @@ function drawViolation(box, violation) {
   box.hidden = !violation;
   if (!violation) return;
   const wasShown = violation.evidence.some(seq => shownEvents.has(seq));
-  let part = wasShown && "A value that this page has shown helps to prove it.";
-  if (visitor.history.some(isEvidence)) part = "Your request, marked below, helps to prove it.";
+  let part = wasShown && ", and a value that this page has shown helps to prove it";
+  if (visitor.history.some(isEvidence)) part = ", and your request below helps to prove it";
   box.className = part ? "yours" : "";
-  fill(box, element("b", "", "The cluster has broken a rule. ", part),
-    element("p", "", `It promised “${violation.rule}”, and did not keep that promise.`),
+  fill($("#violation details"),
+    element("summary", "", "The cluster has broken the rule “", element("b", "", violation.rule), "”", part, "."),
     violation.seen && element("p", "", `What went wrong: ${violation.seen}.`), element("p", "", violation.excuse));
 }
 
@@ -610,6 +629,7 @@ function draw() {
   if (!state) return;
   const isWaiting = lab.shared && visitor.history.some(entry => entry.outcome === "waiting");
   $("main").hidden = state.paused;
+  $("#task").hidden = visitor.history.length > 0 || !$("form");
   $("#tabs").hidden = !hasTabs();
   for (const tab of $("#tabs").children) tab.classList.toggle("primary", tab.textContent === chosenNode);
   for (const [node, column] of columns) {
@@ -654,12 +674,14 @@ async function load(path) {
 async function refresh() {
   const asked = Date.now(),
     /** @type {State} */ next = await load(showsAllColumns() || hasTabs() ? "state?all" : "state");
-  const isNewRun = next.run !== state?.run, isNew = isNewRun || next.node !== state.node;
-  if (isNew) lab = await load("lab");
+  const isNewRun = next.run !== state?.run, built = JSON.stringify([lab, state?.node]);
+  if (isNewRun) lab = await load("lab");
   if (isNewRun) [contexts, latest, shownEvents].forEach(known => known.clear());
   [state, stateTime] = [next, asked];
   if (state.stopped) clockStoppedAt = asked;
-  if (isNew) build();
+  if (built !== JSON.stringify([lab, state.node])) build(); // otherwise the forms keep what has been typed
+  const lost = visitor.history.find(entry => entry.outcome === "unknown" && entry.began === state.last_call.tag);
+  if (lost && !lost.events.length) Object.assign(lost, { events: [state.last_call.event, 0], ended: asked });
 }
 
 /** @param {unknown} error */

@@ -9,7 +9,7 @@ enum {
 	FEED_BYTES_PER_MS = 10, /* a long reply is read less often, because the trace keeps each one */
 	FEED_VIEWED_S = 5,
 	FEED_ITEMS = 50,        /* the end of a list that a page gets */
-	FEED_OWN_POSTS = 20     /* more than a page's history has */
+	FEED_OWN_POSTS = 64     /* more than a page's history has */
 };
 
 struct feed {

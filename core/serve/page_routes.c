@@ -41,8 +41,10 @@ static json_t *describe_state_for_page(struct audience *a, const struct visitor 
 	for (int node = 0; node < play_nodes(p) && !is_paused; node++)
 		if (wants_all || node == v->node)
 			json_object_set_new(feeds, play_node_name(p, node), page_feeds_view(a->feeds, node, posts));
-	return json_pack("{sisssbsbsosO*}", "run", a->run_id, "node", play_node_name(p, v->node), "paused", is_paused,
-		"stopped", audience_clock_is_stopped(a), "feeds", feeds, "violation", is_paused ? NULL : a->violation);
+	return json_pack("{sisssbsbsosO*s{sIsI}}", "run", a->run_id, "node", play_node_name(p, v->node),
+		"paused", is_paused, "stopped", audience_clock_is_stopped(a), "feeds", feeds,
+		"violation", is_paused ? NULL : a->violation,
+		"last_call", "tag", (json_int_t)v->last_tag, "event", (json_int_t)v->last_call_seq);
 }
 
 static void serve_page_state(struct audience *a, struct http_request *r)

@@ -37,13 +37,17 @@ class Window(Browser):
         return eventually(lambda: re.search(pattern, self.text(selector), re.S),
                           lambda: f"{pattern} in {selector}:\n{self.text()}")
 
-    def send(self, kind, **fields):
-        """Fills in a form and presses its button. Returns the request's entry in the history, once it has ended."""
+    def submit(self, kind, **fields):
+        """Fills in a form and presses its button."""
         form = f".own:not([hidden]) form[data-type={kind}]"
         for name, value in fields.items():
             self.run(f"{{const e = document.querySelector('{form} [name={name}]'); e.focus(); e.select()}}")
             self.page("Input.insertText", text=str(value))
         self.run(f"document.querySelector('{form} button').click()")
+
+    def send(self, kind, **fields):
+        """Returns the request's entry in the history, once it has ended."""
+        self.submit(kind, **fields)
         return self.shows(".+", ".entry:first-child:not(.waiting)")[0]
 
     def succeeds(self, kind, **fields):

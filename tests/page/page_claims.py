@@ -23,6 +23,7 @@ SNAPSHOT = """(() => {
 LABELS = {"ap_write": "Write to AP", "cp_write": "Write to CP", "say": "Send", "write": "Write", "read": "Read"}
 READ_OF = {"ap_write": "ap_read", "cp_write": "cp_read", "say": "read", "write": "read"}
 DEFINITE_ERRORS = {1, 10, 11, 12, 14, 20, 21, 22, 30}
+NO_SUCH_KEY = 20
 
 
 class RunFacts:
@@ -76,6 +77,8 @@ class RunFacts:
         assert all(json.dumps(body[name]) in request for name in ("key", "value", "text") if name in body), request
         if reply and reply["type"] != "error":
             assert "Succeeded" in outcome, (entry, reply)
+        elif reply and reply["body"]["code"] == NO_SUCH_KEY and body["type"] == "read":
+            assert "has no value" in outcome, (entry, reply)
         elif reply and reply["body"]["code"] in DEFINITE_ERRORS:
             assert "Refused" in outcome, (entry, reply)
         else:
@@ -112,5 +115,5 @@ class RunFacts:
             return
         evidence = set(self.violation["evidence"])
         assert self.violation["rule"] in text and self.violation["seen"] in text, (text, self.violation)
-        assert ("Your request" in text) == any(evidence & set(entry["events"]) for entry in entries), text
+        assert ("your request" in text) == any(evidence & set(entry["events"]) for entry in entries), text
         assert "this page has shown" not in text or evidence & set(page["shown"]), text

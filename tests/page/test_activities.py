@@ -92,9 +92,11 @@ def stale_read(server, pages, moment):
     is_ambiguous = any("unknown" in page.text() for page in pages.values())  # other requests may then be the proof
     assert "returned 1" in isolated.succeeds("read")
     assert "Outcome unknown" in isolated.send("write", value=3)
-    isolated.shows("broken a rule", "#violation")
-    writer.shows("broken a rule" if is_ambiguous else "helps to prove it", "#violation")
-    bystander.shows("has broken a rule.*promised.*Linearizab.*What went wrong", "#violation")
+    isolated.shows("broken the rule", "#violation")
+    writer.shows("broken the rule" if is_ambiguous else "helps to prove it", "#violation")
+    bystander.shows(r"\AThe cluster has broken the rule “Linearizab[^.]*\.\s*\Z", "#violation")
+    bystander.click("#violation summary")
+    bystander.shows("What went wrong", "#violation")
     bystander.shows(r"\s2\s+read", FEEDS)
     isolated.shows("returns 1 instead")
     moment("partition")
@@ -160,6 +162,8 @@ class Lecture(contextlib.ExitStack):
                     self.scan(server.url)
                 for node, page in self.pages.items():
                     page.shows(rf"\A{command.split()[0]}\n(?!.*cannot reach).*talking to {node}")
+                self.pages["n2"].shows("Send a request", "#task")
+                self.pages["n2"].picture(f"{activity.__name__}-first")
                 activity(server, self.pages, moment)
             facts = RunFacts(dlab("export", "run.db", "--as", "json", cwd=folder).stdout)
         for page in self.pages.values():

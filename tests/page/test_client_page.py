@@ -15,7 +15,7 @@ sys.path[1:1] = [str(Path(__file__).resolve().parents[1] / folder) for folder in
 from browser import Browser, installed  # noqa: E402
 from client_page import DESKTOP, PICTURES, Window  # noqa: E402
 from harness import DLAB, SOAK, tally  # noqa: E402
-from serving import Server, SharedServer, eventually  # noqa: E402
+from serving import Server, SharedServer, Visitor, eventually, reserved_port  # noqa: E402
 from tiers import lab_ids  # noqa: E402
 from tmux_terminal import Terminal  # noqa: E402
 
@@ -78,6 +78,56 @@ def a_transaction_is_told_in_words(browser, folder):
         assert re.search(r"read key 7: no value\.\s+It wrote 5 to key 7\.\s+It read key 7: 5", told), told
 
 
+def own_posts_stay_marked(browser, folder):
+    with SharedServer(folder, "chat", "-f", "sim") as server, contextlib.closing(Window(browser, server.url)) as page:
+        page.shows("talking to n1")
+        server.type("pause n1")
+        page.submit("say", text="reloaded")
+        same_visitor = Visitor(server.url, page.run("visitor.id"))
+        page.run("fetch('page/lab').then(() => 0)")  # it follows the post
+        eventually(lambda: "previous request" in str(same_visitor.post("/n2/read").body))
+        page.page("Page.navigate", url=server.url)
+        page.shows("Outcome unknown")
+        server.type("resume n1")
+        page.shows("reloaded", ".mine")
+        for number in range(13):
+            page.send("say", text=number)  # most are too fast, and are not sent
+        Visitor(server.url, "other").post("/n1/say", text="reloaded")
+        page.shows("reloaded.*reloaded", ".chat")
+        page.shows(r"\Areloaded\Z", ".chat li:not(.mine)")
+        page.picture("own-posts")
+
+
+def text_that_was_not_sent_is_kept(browser, folder):
+    with reserved_port() as port, contextlib.ExitStack() as stack:
+        words = "chat", "-f", "sim", "--port", port
+        with SharedServer(folder, *words) as server:
+            page = stack.enter_context(contextlib.closing(Window(browser, server.url)))
+            page.shows("talking to")
+        page.shows("cannot reach dlab")
+        assert "Not sent" in page.send("say", text="kept")
+        page.picture("unsent")
+        with SharedServer(folder, *words):
+            page.shows(r"\A(?!.*cannot reach).*restarted")
+            assert '"kept"' in page.succeeds("say") + page.text(".entry:first-child")
+
+
+def a_missing_key_and_large_numbers(browser, folder):
+    for lab, kind, texts in (("cap", "ap_write", ["9" * 23, "-" + "9" * 23]),
+                             ("raft-kv", "write", ["9" * 23, "1e999", f'{{"a": [{2 ** 63}]}}'])):
+        with SharedServer(folder, lab, "-f", "sim") as server, contextlib.closing(Window(browser, server.url)) as page:
+            page.shows("talking to")
+            for text in texts:
+                page.submit(kind, value=text)
+                assert "too large" in page.run("document.querySelector('input:invalid').validationMessage"), text
+            assert not page.text(".entry")
+            page.succeeds(kind, value="9" * 18)
+            if lab == "raft-kv":
+                page.click(".own summary")
+                eventually(lambda: "✓ The key has no value" in page.send("read", key="absent"), page.text)
+                page.picture("missing-key")
+
+
 def write_contact_sheet(labs):
     pictures = "".join(f'<img src="{lab}.png" alt="{lab}" width="260" align="top">\n' for lab in labs)
     Path(PICTURES, "index.html").write_text(pictures)
@@ -92,6 +142,8 @@ def main():
         tally.attempt("a learner can use every node", a_learner_can_use_every_node, browser, folder)
         tally.attempt("a stopped clock is no outage", a_stopped_clock_is_no_outage, browser, folder)
         tally.attempt("a transaction is told in words", a_transaction_is_told_in_words, browser, folder)
+        for case in own_posts_stay_marked, text_that_was_not_sent_is_kept, a_missing_key_and_large_numbers:
+            tally.attempt(case.__name__.replace("_", " "), case, browser, folder)
         for lab in labs:
             tally.attempt(lab, the_first_request_succeeds, browser, folder, lab)
     if PICTURES:
