@@ -154,6 +154,13 @@ class Launcher(Case):
         for words, ending in ((["go"], "-go --lang go"), (["go", "--", "list"], "-go list"), (["all"], "")):
             self.assertTrue(self.launch("lab", "--lang", *words)["run"].endswith(f"dlab:{VERSION}{ending}"), words)
 
+    def test_the_shared_port_can_have_one_address(self):
+        for words, port in (((), "8400"), (("--bind", "127.0.0.2"), "127.0.0.2:8400"),
+                            (("--bind", "::1"), "[::1]:8400")):
+            self.assertIn(f"-p {port}:8400 ", self.launch("--share", *words, "lab")["run"])
+        for words in ("--bind", "::1"), ("--share", "--bind", "my-laptop"):
+            self.assertEqual(self.launch(*words, "lab", status=2), {})
+
     def test_an_unknown_language_downloads_nothing(self):
         self.assertEqual(self.launch("--lang", "cobol", "lab", status=2), {})
         self.assertIn('no language "cobol"', self.errors)

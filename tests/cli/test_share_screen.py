@@ -13,6 +13,10 @@ CHAT = DLAB, "run", "chat", "--share", "--watch", "-f", "sim", "--port", "0"
 CODESPACE = "https://a-rather-long-name-5g4xq7vw9jr2c6p-8400.forwarded.example"
 
 
+def has_ipv6_loopback():
+    return "::1/128" in run("ip", "-6", "address", status=None).stdout
+
+
 class QrCode(Case):
     def spawn(self, *command, **options):
         process = subprocess.Popen(command, cwd=self.folder, stderr=subprocess.DEVNULL, **options)
@@ -37,6 +41,9 @@ class QrCode(Case):
 
     def test_on_a_light_background(self):
         self.assertEqual(Visitor(self.scan("black", "white"), 1).state().status, 200)
+
+    def test_with_a_chosen_address(self):
+        self.assertRegex(self.scan("white", "black", "--bind", "127.0.0.2"), r"^http://127\.0\.0\.2:\d+/\w{12}/$")
 
     def test_with_a_long_address(self):
         self.assertRegex(self.scan("white", "black", "--public-url", CODESPACE), rf"^{CODESPACE}/\w{{12}}/$")
@@ -146,6 +153,23 @@ class AfterADemo(DashboardTest):
         (self.folder / "alone.scenario").write_text("scenario: 1\ncommand: cat\ncaption: One.\n")
         self.terminal.start(self.folder, [DLAB, "demo", "alone.scenario", "--share"])
         self.wait("(?s)needs the demo of a lab.*status=2")
+
+
+class ChosenAddress(DashboardTest):
+    def test_it_outlasts_an_undo(self):
+        for words, host in (("--bind", "127.0.0.2"), r"127\.0\.0\.2"), (("--bind=::1",), r"\[::1]"):
+            if "::1" in host and not has_ipv6_loopback():
+                continue
+            self.terminal.start(self.folder, (*CHAT, *words), width=80, height=24)
+            url = self.address()
+            self.assertRegex(url, f"^http://{host}:")
+            self.press("Enter", ":kill n3\r")
+            self.wait("n3 .*down")
+            self.press("u")
+            self.wait("Undone")
+            self.assertIn("feeds", run("curl", "-gsm", "60", "--noproxy", "*", url + "page/state").stdout)
+            self.press("J")
+            self.assertEqual(self.address(), url)
 
 
 class Dashboard(DashboardTest):
