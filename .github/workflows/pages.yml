@@ -23,7 +23,7 @@ jobs:
           url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
           sed -i "2a Get dlab from its [repository]($url) or its [Releases page]($url/releases).\n" \
             stages/manual/install.md
-      - run: build/dlab site build/site
+      - run: build/dlab site build/site --download "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - name: Check that the site has every demo, no broken links and no solutions
         run: SITE=build/site python3 tests/page/test_site.py Contents
       - uses: actions/upload-pages-artifact@v5

@@ -4,6 +4,7 @@ import json
 import re
 
 from harness import ROOT, SOAK, Case, main
+from glossary_terms import FORMS, TERMS, defines
 
 
 class SearchCase(Case):
@@ -116,6 +117,14 @@ class Installed(SearchCase):
                                ("Sybil attack", "guide overlays"), ("fencing tokens", "guide lock fence"),
                                ("Sentinel", "guide redis-sentinel"), ("Amdahl", "guide glossary")):
             self.assertIn(command, self.found(query)[:3], query)
+
+    def test_a_definition_comes_first(self):
+        self.env = {}
+        for number, term in enumerate(TERMS if SOAK else ("linearizability", "WAL", "at-least-once", "snapshot")):
+            query = FORMS[number % len(FORMS)].format(term)
+            with self.subTest(query):
+                first = self.dlab("guide", "--search", query).splitlines()[1].strip()
+                self.assertTrue(defines(first.removeprefix("glossary > "), term), first)
 
     def test_a_chinese_or_japanese_name_finds_its_lab(self):
         self.env = {}

@@ -19,6 +19,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urljoin
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from glossary_terms import FORMS, TERMS, defines
 from harness import ROOT, SOAK, dlab, main
 from browser import Browser, installed
 
@@ -175,7 +176,9 @@ class Files(unittest.TestCase):
         again = folder / "again"
         shutil.copytree(site, again)
         (again / "CNAME").write_text("mine")
-        in_copy("site", "again", "--no-demos", "--challenge")
+        in_copy("site", "again", "--no-demos", "--challenge", "--download", "https://example.org/dlab")
+        self.assertIn('Get dlab from <a href="https://example.org/dlab">', (again / "index.html").read_text())
+        self.assertNotIn("Get dlab from", (site / "index.html").read_text())
         self.assertEqual([path.name for path in again.glob("demo-*")], [])
         self.assertNotIn("<iframe", (again / "index.html").read_text())
         self.assertEqual((again / "CNAME").read_text(), "mine")
@@ -187,6 +190,8 @@ class Files(unittest.TestCase):
 
     def test_mistakes(self):
         for words, error in (([], "expected one folder"), (["home"], "is not empty"),
+                             (["new", "--download", "javascript:x"], "--download takes"),
+                             (["new", "--download", 'https://example.org/"x'], "--download takes"),
                              (["home/stages/rule-hints.md"], "rule-hints.md")):
             done = in_copy("site", *words, status=None)
             self.assertEqual(done.returncode, 2)
@@ -254,6 +259,42 @@ class InBrowser(unittest.TestCase):
         self.assertIn("lab-hotstuff.html#", self.browser.run("location.href"))
         self.open("search.html?q=%3Cb%3Enowhere")
         self.assertIn("Nothing mentions “<b>nowhere”", self.text())
+
+    def search(self, queries):
+        """For each query, as if it were typed, the titles of its results."""
+        return self.browser.run(json.dumps(queries) + """.map(query => {
+          const input = document.querySelector('input[name=q]');
+          input.value = query;
+          input.dispatchEvent(new Event('input'));
+          return Array.from(document.querySelectorAll('#results a'), link => link.textContent);
+        })""")
+
+    def test_a_definition_comes_first(self):
+        self.open("search.html?q=linearizability", PHONE)
+        self.shot("definition")
+        for term in "single point of failure", "linearizability":
+            plain, *others = self.search([form.format(term) for form in FORMS])
+            self.assertEqual((plain[0], others), (f"Glossary › {term}", [plain] * len(others)))
+        chosen = self.browser.run(json.dumps(TERMS) + """.map(wordsOf).map(words => searchIndex
+          .filter(section => section[1] == 'Glossary' && score(section, words) && defines(section, words))
+          .map(section => section[2]))""")
+        for term, headings in zip(TERMS, chosen):
+            self.assertTrue(headings and all(defines(heading, term) for heading in headings), (term, headings))
+        self.navigate(self.browser.click, "#results a")
+        self.assertEqual(self.browser.run("document.querySelector(':target').textContent"), "linearizability")
+        self.shot("glossary")
+
+    def test_back_returns_to_the_last_search(self):
+        self.open("search.html?q=quorum")
+        self.browser.run("{const input = document.querySelector('input[name=q]'); input.focus(); input.select()}")
+        self.browser.page("Input.insertText", text="lease")
+        results = self.text()
+        self.navigate(self.browser.click, "#results a")
+        self.browser.forget()
+        self.browser.run("history.back()")
+        self.browser.wait("Page.frameNavigated")
+        self.browser.run(UNTIL % "document.readyState == 'complete'")
+        self.assertEqual((self.browser.run("document.querySelector('input').value"), self.text()), ("lease", results))
 
     def test_an_answer_appears_on_request(self):
         self.open("lab-hotstuff.html", PHONE)
@@ -395,7 +436,7 @@ class FromSubPath(InBrowser):
     if not SOAK:
         test_an_answer_appears_on_request = test_the_protocol_has_its_own_page = None
         test_the_first_screen_shows_the_product = test_no_page_is_wider_than_the_screen = None
-        test_a_search_leads_into_a_fold = test_markup_in_a_page_stays_text = None
+        test_a_search_leads_into_a_fold = test_markup_in_a_page_stays_text = test_a_definition_comes_first = None
 
     @classmethod
     def setUpClass(cls):

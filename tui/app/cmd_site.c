@@ -4,6 +4,7 @@
 
 #include "cmd.h"
 #include "course_view.h"
+#include "share_link.h"
 #include "site.h"
 #include "workspace.h"
 #include "workspace_course.h"
@@ -14,7 +15,7 @@ enum { JOBS_MAX = 64 };
 
 struct options {
 	bool challenge, no_demos, portfolio;
-	const char *course;
+	const char *course, *download_url;
 	int64_t jobs;
 };
 
@@ -33,7 +34,7 @@ static int write_portfolio(const struct options *o, const char *folder)
 	struct workspace w;
 	struct site site = { 0 };
 	struct err e = { "" };
-	if (o->course || o->challenge || o->no_demos)
+	if (o->course || o->download_url || o->challenge || o->no_demos)
 		return cmd_usage(&cmd_site, "--portfolio can be combined only with --jobs");
 	if (course_follow_here(false, false, &e) != 0 || workspace_open(&w, &e) != 0)
 		return cmd_world(&e);
@@ -71,12 +72,16 @@ static int run(int argc, char **argv)
 		return write_portfolio(&o, words.word[0]);
 	if (o.jobs)
 		return cmd_usage(&cmd_site, "--jobs needs --portfolio");
+	if (o.download_url && !share_is_valid_url(o.download_url))
+		return cmd_usage(&cmd_site, "--download takes an http:// or https:// address, without ? or #");
 	struct course *course = o.course ? course_load_source(o.course, &e) : NULL;
 	if (o.course && !course)
 		return cmd_usage(&cmd_site, "%s", e.text);
 	if (course)
 		course_follow(course);
-	rc = site_open(&site, o.challenge, !o.no_demos, &e) == 0 ? build(&site, words.word[0], &e) : -1;
+	rc = site_open(&site, o.challenge, !o.no_demos, &e);
+	site.download_url = o.download_url;
+	rc = rc == 0 ? build(&site, words.word[0], &e) : -1;
 	site_close(&site);
 	return rc == 0 ? EXIT_PASSED : cmd_world(&e);
 }
@@ -84,6 +89,8 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "course", .value = "DIR", .choices = "@folders", OPTION_TEXT(struct options, course),
 	  .help = "publish this instructor's course: its assignments and lessons, without hidden tests or extensions" },
+	{ .name = "download", .value = "URL", OPTION_TEXT(struct options, download_url),
+	  .help = "where readers get dlab or the course's package; the home page links to it" },
 	{ .name = "challenge", OPTION_FLAG(struct options, challenge),
 	  .help = "leave the steps, Break its and protocol pages out of the lessons" },
 	{ .name = "no-demos", OPTION_FLAG(struct options, no_demos),
@@ -99,7 +106,7 @@ static const struct cmd_option options[] = {
 
 const struct command cmd_site = {
 	.name = "site",
-	.arguments = "DIR [--course DIR] [--challenge] [--no-demos] [--portfolio [-j N]]",
+	.arguments = "DIR [--course DIR] [--download URL] [--challenge] [--no-demos] [--portfolio [-j N]]",
 	.summary = "Write the course, or your portfolio, as a static web site",
 	.help = "Writes the roadmap, the lessons with their figures and demos, the glossary, "
 		"the manual and a search page.\n"

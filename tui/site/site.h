@@ -33,6 +33,7 @@ struct site_file {
 struct site {
 	struct arena arena;
 	bool challenge;
+	const char *download_url; /* borrowed; it needs no escaping; or NULL */
 	const char *stages; /* the real path of stages/ */
 	struct file_list course_files; /* of the students' copy, if there is a course */
 	struct demo_list demos;  /* empty if they are left out */

@@ -148,8 +148,11 @@ static void add_front_demo(struct site *s, struct buf *b)
 		"or see <a href=\"demos.html\">all demos</a>.</p>\n", file);
 }
 
-static void add_first_commands(const struct site *s, struct buf *b)
+static void add_first_commands(const struct site *s, struct buf *b, const char *product)
 {
+	if (s->download_url)
+		buf_printf(b, "<p>Get %s from <a href=\"%s\">%s</a>.</p>\n", product, s->download_url, s->download_url);
+	buf_printf(b, "<p><a href=\"manual-install.html\">Install</a> %s, and then begin:</p>\n", product);
 	buf_printf(b, "<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab</code></pre>\n",
 		s->challenge ? " --challenge" : "");
 }
@@ -168,7 +171,7 @@ static int add_introduction(struct site *s, struct buf *b, struct err *e)
 		buf_str(b, "<section>\n");
 		site_markup(s, &page, section, b, &contents);
 		if (slice_starts_with(section, "## Install"))
-			add_first_commands(s, b);
+			add_first_commands(s, b, "dlab");
 		buf_str(b, "</section>\n");
 		at += section.n;
 	}
@@ -222,8 +225,8 @@ static void build_course_roadmap(struct site *s, const struct course *c)
 	begin_page(&b, c->title);
 	buf_str(&b, "<main class=\"wide\">\n<h1>");
 	export_add_text(&b, c->title);
-	buf_str(&b, "</h1>\n<p>Install the course's package, and then begin:</p>\n");
-	add_first_commands(s, &b);
+	buf_str(&b, "</h1>\n");
+	add_first_commands(s, &b, "the course's package");
 	buf_str(&b, "<p>If you got the course as a folder, add <code>--course FOLDER</code> to the first command.</p>\n"
 		"<h2 id=\"roadmap\">Assignments</h2>\n<ul class=\"cards\">\n");
 	for (size_t i = 0; i < c->n; i++)
@@ -308,7 +311,8 @@ static void build_demo_list(struct site *s)
 static void build_search(struct site *s)
 {
 	struct buf b = BUF_EMPTY;
-	buf_printf(&b, "window.searchIndex = [\n%s];\n", buf_cstr(&s->search));
+	buf_printf(&b, "window.stopWords = \"%s\";\nwindow.searchIndex = [\n%s];\n", section_stop_words,
+		buf_cstr(&s->search));
 	site_add_file(s, "search-index.js", &b);
 	begin_page(&b, "Search");
 	buf_str(&b, "<main>\n<h1>Search</h1>\n<p id=\"found\" aria-live=\"polite\">Search needs JavaScript.</p>\n"

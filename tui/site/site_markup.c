@@ -4,6 +4,7 @@
 #include <ctype.h>
 
 #include "export.h"
+#include "manual.h"
 #include "site.h"
 
 #define TITLE_START "<details> <summary>"
@@ -142,6 +143,21 @@ static void end_heading(struct markup *m, unsigned level)
 	buf_str(m->contents, "</a></li>\n");
 }
 
+/* In the glossary and the list of systems, a bold term at the start of an item begins a section. */
+static void end_strong(struct markup *m)
+{
+	const char *block = buf_cstr(m->html) + m->block_start;
+	bool has_entries = m->page->kind == SITE_MANUAL && word_in(m->page->word, MANUAL_PAGES_WITH_ENTRIES);
+	if (has_entries && strncmp(block, "<strong>", strlen("<strong>")) == 0) {
+		const char *term = take_block(m) + strlen("<strong>");
+		end_section(m);
+		m->anchor = new_anchor(m);
+		m->heading = arena_printf(&m->site->arena, "%s", buf_cstr(&m->words));
+		buf_printf(m->html, "<strong id=\"%s\">%s", m->anchor, term);
+	}
+	buf_str(m->html, "</strong>");
+}
+
 static void end_paragraph(struct markup *m)
 {
 	const char *inner = take_block(m);
@@ -272,8 +288,10 @@ static int leave_span(MD_SPANTYPE type, void *detail, void *ctx)
 {
 	struct markup *m = ctx;
 	(void)detail;
-	if (type == MD_SPAN_EM || type == MD_SPAN_STRONG) {
-		buf_str(m->html, type == MD_SPAN_EM ? "</em>" : "</strong>");
+	if (type == MD_SPAN_EM) {
+		buf_str(m->html, "</em>");
+	} else if (type == MD_SPAN_STRONG) {
+		end_strong(m);
 	} else if (type == MD_SPAN_CODE) {
 		add_code(m, false);
 	} else if (type == MD_SPAN_A || type == MD_SPAN_IMG) {

@@ -4,7 +4,8 @@
 
 /** @typedef {[address: string, page: string, heading: string, text: string]} Section */
 
-const RESULTS_MAX = 50, EXCERPT = 90;
+const RESULTS_MAX = 50, EXCERPT = 90, DEFINITION_POINTS = 100;
+const { searchIndex, stopWords = "" } = /** @type {{ searchIndex?: Section[], stopWords?: string }} */ (window);
 const PART_HEADING = /^Part (\d+), ([\w-]+):/, PROTOCOL_ID = "the-protocol-on-one-page";
 
 function setUpLanguages() {
@@ -87,6 +88,23 @@ function setUpParts() {
   show();
 }
 
+/** Without quotes, a sentence's punctuation, and the stop words that begin a question, such as "what is a".
+ * @param {string} query @returns {string[]} */
+function wordsOf(query) {
+  const words = query.toLowerCase().split(/\s+/).map(word => word.replace(/^["'`“‘]+|["'`”’?!.,;:]+$/g, ""))
+    .filter(word => word);
+  return words.slice(Math.max(0, words.findIndex(word => !stopWords.includes(` ${word} `))));
+}
+
+/** An entry of the glossary can have two names: "write-ahead log (WAL)". Hyphens and a plural make no difference.
+ * @param {Section} section @param {string[]} words */
+function defines([address, , heading], words) {
+  /** @param {string} name */
+  const normalize = name => wordsOf(name.replace(/-/g, " ")).join(" ").replace(/s$/, "");
+  return address.startsWith("manual-glossary.html") &&
+    heading.split(/[()]/).some(name => name && normalize(name) === normalize(words.join(" ")));
+}
+
 /** Every word must occur. A match in a title counts most, and the whole phrase more than its words.
  * @param {Section} section @param {string[]} words @returns {number} */
 function score([, page, heading, text], words) {
@@ -120,8 +138,9 @@ function result([address, page, heading, text], words) {
 function setUpSearch(sections) {
   const input = /** @type {HTMLInputElement} */ (document.querySelector("input[name=q]"));
   const search = () => {
-    const words = input.value.toLowerCase().split(/\s+/).filter(word => word);
-    const found = sections.map(section => ({ section, points: words.length && score(section, words) }))
+    const words = wordsOf(input.value);
+    const found = (words.length ? sections : [])
+      .map(section => ({ section, points: score(section, words) + (defines(section, words) ? DEFINITION_POINTS : 0) }))
       .filter(hit => hit.points).sort((a, b) => b.points - a.points);
     document.getElementById("found")?.replaceChildren(
       !words.length ? "Type a word or phrase." : !found.length ? `Nothing mentions “${input.value}”.` :
@@ -131,7 +150,10 @@ function setUpSearch(sections) {
       ...found.slice(0, RESULTS_MAX).map(hit => result(hit.section, words)));
   };
   input.value = new URLSearchParams(location.search).get("q") ?? "";
-  input.addEventListener("input", search);
+  input.addEventListener("input", () => {
+    search();
+    history.replaceState(null, "", `?q=${encodeURIComponent(input.value)}`); // Back returns to these results
+  });
   search();
 }
 
@@ -140,5 +162,4 @@ setUpDemos();
 setUpFolds();
 setUpParts();
 document.querySelector(".side details")?.toggleAttribute("open", matchMedia("(min-width: 68rem)").matches);
-const { searchIndex } = /** @type {{ searchIndex?: Section[] }} */ (window);
 if (searchIndex) setUpSearch(searchIndex);

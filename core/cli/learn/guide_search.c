@@ -6,6 +6,7 @@
 #include "cmd.h"
 #include "compare.h"
 #include "course_view.h"
+#include "file_list.h"
 #include "guide.h"
 #include "lesson_view.h"
 #include "manual.h"
@@ -145,7 +146,7 @@ static bool index_manual(struct section_index *x, const struct language *languag
 	manual_open(&manual);
 	for (size_t i = 0; i < manual.n; i++) {
 		struct searched_page p = { .name = manual.pages[i].topic };
-		p.has_entries = strcmp(p.name, "glossary") == 0 || strcmp(p.name, "systems") == 0;
+		p.has_entries = word_in(p.name, MANUAL_PAGES_WITH_ENTRIES);
 		p.weight = p.has_entries ? LESSON_WEIGHT : MANUAL_WEIGHT;
 		if (strcmp(p.name, "sdk") == 0)
 			sdk_reference_read(language, &p.text, e);

@@ -63,6 +63,9 @@ int sdk_reference_read(const struct language *, struct buf *markdown, struct err
 /* --- section_index.c: a full-text index of sections, in memory. SQLite's FTS5 stems the words and ranks them by
  * BM25 --- */
 
+#define MANUAL_PAGES_WITH_ENTRIES "glossary systems" /* each item of their lists is a section */
+extern const char section_stop_words[];              /* each between spaces; the website ignores them too */
+
 /* The strings are plain text, and borrowed for one call. */
 struct indexed_section {
 	const char *command; /* shows the section */

@@ -24,6 +24,13 @@ static const char find_substring[] =
 	"INSERT INTO hits SELECT rowid, ?2, 1, substr(text, max(1, instr(lower(text), lower(?1)) - 30))"
 	" FROM sections WHERE instr(lower(heading || ' ' || text), lower(?1))";
 
+/* A term's definition comes first. It can have two names: "write-ahead log (WAL)". Hyphens and a plural make no
+ * difference. */
+static const char find_definition[] =
+	"INSERT INTO hits SELECT rowid, 0, 1000, NULL FROM sections WHERE parents = 'glossary' AND instr("
+	" replace(replace(replace('(' || lower(heading) || ')', ' (', ')('), '-', ' '), 's)', ')'),"
+	" replace(replace('(' || lower(trim(?1, '\"''“”?!. ')) || ')', '-', ' '), 's)', ')'))";
+
 /* A bonus counts half. The second factor favours the sections that have all the words. */
 static const char best_sections[] =
 	"WITH scored AS (SELECT section, command, parents, heading, max(excerpt) AS excerpt,"
@@ -37,7 +44,7 @@ static const char best_sections[] =
 
 static const char any_complete[] = "SELECT EXISTS (SELECT 1 FROM hits GROUP BY section HAVING sum(is_word) = ?2)";
 
-static const char stop_words[] =
+const char section_stop_words[] =
 	" a am an and are at be can could did do does for get has have how i if in into is it its me my not of on or"
 	" should so that the there this to want was what when where which why will with would ";
 
@@ -98,7 +105,7 @@ void section_index_add(struct section_index *x, const struct indexed_section *s)
 static bool is_stop_word(const char *word)
 {
 	char *spaced = xasprintf(" %s ", word);
-	bool found = strcasestr(stop_words, spaced) != NULL;
+	bool found = strcasestr(section_stop_words, spaced) != NULL;
 	free(spaced);
 	return found;
 }
@@ -129,6 +136,8 @@ static int add_words(struct section_index *x, const char *query, sqlite3_str *an
 	int words = 0;
 	char *copy = xstrdup(query), *rest = NULL, *previous = NULL;
 	for (char *word = strtok_r(copy, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
+		if (!previous) /* "what is a quorum" asks for "quorum" */
+			insert(x, prepare(x, find_definition, query + (word - copy), 0));
 		if (is_stop_word(word))
 			continue;
 		add_word(x, word, previous, any);
