@@ -36,11 +36,11 @@ class RunFacts:
 
     def places_in_chat(self):
         """By the event of each `say`. The reference names a message after its node, and counts that node's posts."""
-        places = {}
+        places, says = {}, self.of("call", "say")
         for event in self.of("send", "lines"):
             for place, (name, _) in enumerate(event["body"]["lines"], event["body"]["place"]):
                 node, _, count = name.split("-")
-                places[[say for say in self.of("call", "say") if say["dst"] == node][int(count) - 1]["seq"]] = place
+                places[[say for say in says if say["dst"] == node][int(count) - 1]["seq"]] = place
         return places
 
     def check(self, page):
