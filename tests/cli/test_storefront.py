@@ -156,6 +156,14 @@ class Designs(Case):
     def test_wrong_lookup_without_a_lock(self):
         self.fails("double-charge", "charged at most once", *LOOKUP_EDITS, ("pay.py", "pg_advisory_xact_lock", "abs"))
 
+    def test_wrong_keys_in_memory(self):
+        self.fails("double-charge", "charged at most once", ("pay.py", "def charge", "first = {}\ndef charge"),
+                   ("pay.py", INSERT_CHARGE, f"""\
+    if order in first:
+        return {{"charged": first[order]}}
+    first[order] = amount
+{INSERT_CHARGE}"""))
+
     def test_wrong_no_retries(self):
         self.fails("double-charge", "charged at most once", ("order.py", "ATTEMPTS = 5", "ATTEMPTS = 1"))
 

@@ -13,7 +13,7 @@ ANSWER_MS, STALE_MS = 500, 3000
 PRICE: Body = {"type": "price"}
 
 # These follow the fault schedules in lab.txt.
-FIRST_FAULT_MS = 1000
+FIRST_FAULT_MS, SERVICES_BACK_MS = 1000, 5000
 SLOW_DB_MS, SLOW_DB_UNTIL_MS, CACHE_CUT_MS = 50, 2000, 3000
 QUEUE_DOWN_BUYS_UNTIL_MS, QUEUE_BACK_MS = 2000, 4000
 PAY_PAUSED_UNTIL_MS = 3000
@@ -192,7 +192,9 @@ class Directed(Storm):
 
 
 class DoubleCharge(Directed):
-    """Client 1 keeps buying. Clients 2 and 3 send one order together, and repeat it after the price has changed."""
+    """Client 1 keeps buying. Clients 2 and 3 send one order together, and repeat it after the price has changed.
+
+    pay has just restarted, so it has no open connection that would let one of the two finish before the other."""
 
     SHARED_ORDER = 7
 
@@ -203,11 +205,11 @@ class DoubleCharge(Directed):
         if op.client == 1:
             return FollowUp(self.new_purchase(), self.rng.randrange(100, 400)) if self.ms(op) < 2500 else None
         if op.type == "price":
-            return self.at(2000, buy(self.SHARED_ORDER), op)
+            return self.at(FIRST_FAULT_MS + 300, buy(self.SHARED_ORDER), op)
         if op.type == "reprice":
             return FollowUp(buy(self.SHARED_ORDER), STALE_MS)
-        if op.client == 2 and self.ms(op) < 4000:
-            return self.at(4000, reprice(FIRST_PRICE + 1), op)
+        if op.client == 2 and self.ms(op) < SERVICES_BACK_MS:
+            return self.at(SERVICES_BACK_MS, reprice(FIRST_PRICE + 1), op)
         return None
 
     def check(self, books: Books) -> None:
