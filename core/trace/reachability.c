@@ -127,7 +127,7 @@ void reachability_print_names(struct buf *b, const struct lanes *l, lane_set set
 		while (last + 1 < l->nodes && set & lane_bit(last + 1))
 			last++;
 		buf_printf(b, "%s%s", b->n > start ? " " : "", lane_name(l, i));
-		if (last - i + 1 >= RANGE_LEAST) {
+		if (last - i + 1 >= RANGE_LEAST && !l->has_own_names) {
 			buf_printf(b, "-%s", lane_name(l, last));
 			i = last;
 		}

@@ -2,6 +2,7 @@
 """A demo of eight socket servers: selecting their messages by type, wrong replies in every view, and the plot."""
 import re
 
+from case_studies import FOLDER
 from harness import Case, main
 
 LAB = """lab: 1
@@ -148,6 +149,10 @@ class ServerDemo(Case):
         self.assertNotRegex(self.screen(2), "early|The second one")
         self.assertEqual(re.findall(r"echo (early|late)", self.screen(3)), ["late"])
         self.assertIn("ok: 1 ", self.screen(4))
+
+    def test_a_partition_lists_every_name(self):
+        screens = self.dlab("demo", FOLDER / "storefront/demo.db", "--record", "-")
+        self.assertIn("partition lb web order pay db queue mail | cache", screens)
 
     def check_flow(self):
         for size in "80x24", "120x35":
