@@ -473,7 +473,7 @@ function initialText(field) {
   if (field.name === "txn" && Array.isArray(field.example)) return asText(field.example.map(renewStep));
   if (["time", "epoch"].includes(field.name)) return String(Number(latest.get(field.name) ?? field.example) + 1);
   if (typeof field.example === "string") return field.name === "text" ? "" : field.example + randomBelow(1000);
-  return String(10 + randomBelow(["id", "trip", "rdd"].includes(field.name) ? 1e6 : 990));
+  return String(10 + randomBelow(["id", "trip", "rdd", "order"].includes(field.name) ? 1e6 : 990));
 }
 
 /** undefined if the text does not have the field's type.
