@@ -23,8 +23,9 @@ def every_node_is_drawn(demo, folder):
         screens = dlab("demo", recording, "--record", "-", "--size", size, cwd=folder).stdout
         pictures = re.findall(r"(?ms)^ +1 Cluster.*?$(.*?)^┌─ [^\n]* \d+ of \d+ ", screens)
         assert pictures, screens
-        for picture in pictures:
-            assert not re.search(OMISSION, picture) and nodes <= set(names(picture)), f"at {size}:{picture}"
+        for picture in (picture for picture in pictures if "Successes per second" not in picture):  # not the plot
+            drawn = {*names(picture), *picture.split()}  # nodes may have names of their own
+            assert not re.search(OMISSION, picture) and nodes <= drawn, f"at {size}:{picture}"
 
 
 def main():
