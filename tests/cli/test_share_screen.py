@@ -149,7 +149,6 @@ class AfterADemo(DashboardTest):
 
     def test_mistakes_on_the_command_line(self):
         self.assertIn("dlab run LAB --share", self.dlab("demo cap --share --plain", status=2))
-        self.assertIn("takes an address", self.dlab("demo cap --public-url localhost:80", status=2))
         (self.folder / "alone.scenario").write_text("scenario: 1\ncommand: cat\ncaption: One.\n")
         self.terminal.start(self.folder, [DLAB, "demo", "alone.scenario", "--share"])
         self.wait("(?s)needs the demo of a lab.*status=2")

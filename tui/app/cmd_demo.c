@@ -17,7 +17,6 @@
 #include "scenario_files.h"
 #include "sdk_version.h"
 #include "serve_options.h"
-#include "share_link.h"
 #include "text.h"
 #include "theme.h"
 
@@ -30,7 +29,6 @@ struct options {
 	int64_t seed; /* -1: the scenario's */
 	bool plain, notes, automatic, check, share;
 	int64_t port;
-	const char *public_url; /* or NULL */
 	struct record_spec record;
 };
 
@@ -194,13 +192,11 @@ static void warn_of_bundled_node(const struct scenario *d, bool will_draw)
 static int play_on_screen(const struct scenario *d, const struct demo_cluster *cluster, const struct options *o,
 	struct err *e)
 {
-	char *sharing[] = { xstrdup("--share"), xasprintf("--port=%d", (int)o->port),
-		o->public_url ? xasprintf("--public-url=%s", o->public_url) : NULL, NULL };
-	char **shared = live_add_words(live_add_words(NULL, sharing), cluster->words);
+	char share[] = "--share", *port = xasprintf("--port=%d", (int)o->port);
+	char **shared = live_add_words(live_add_words(NULL, (char *[]){ share, port, NULL }), cluster->words);
 	int rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster->words, .cwd = cluster->cwd, .demo = d,
 		.shared = o->share ? shared : NULL, .automatic = o->automatic }, e);
-	for (char **word = sharing; *word; word++)
-		free(*word);
+	free(port);
 	command_free(shared);
 	return rc;
 }
@@ -299,8 +295,6 @@ static int check_options(const struct options *o)
 		return cmd_usage(&cmd_demo, "--check does not work with --plain or --notes");
 	if (o->share && (o->notes || o->plain || o->check || o->record.file || !app_can_draw()))
 		return cmd_usage(&cmd_demo, "--share needs the dashboard; without it, use `dlab run LAB --share`");
-	if (o->public_url && !share_is_valid_url(o->public_url))
-		return cmd_usage(&cmd_demo, "--public-url takes an address such as http://192.168.1.20:8400");
 	return 0;
 }
 
@@ -354,8 +348,6 @@ static const struct cmd_option options[] = {
 	  .help = "after the last step, let the class use the demo's nodes from their phones" },
 	{ .name = "port", .value = "N", OPTION_NUMBER(struct options, port, 0, UINT16_MAX),
 	  .help = "with --share: the port to listen on (default 8400; 0 picks a free one)" },
-	{ .name = "public-url", .value = "URL", OPTION_TEXT(struct options, public_url),
-	  .help = "with --share: the address to show, if visitors come through a tunnel or a container's port" },
 	THEME_OPTION,
 	{ 0 },
 };
