@@ -130,6 +130,15 @@ class Pictures(DashboardTest):
 class AfterADemo(DashboardTest):
     SCRIPT = "scenario: 1\nlab: chat\ncaption: One.\nn1 say text=scripted\nexpect reply\ncaption: Two.\nexpect reply\n"
 
+    def test_it_takes_an_address(self):
+        (self.folder / "chat.scenario").write_text(self.SCRIPT)
+        self.terminal.start(self.folder, [DLAB, "demo", "chat.scenario", "--share", "--port", 0, "--bind", "127.0.0.2"])
+        self.wait(" 1 of 2 ")
+        self.press("NPage")
+        self.wait("let the class join")
+        self.press("NPage")
+        self.assertRegex(self.address(), r"^http://127\.0\.0\.2:")
+
     def test_the_class_joins_a_new_cluster(self):
         (self.folder / "chat.scenario").write_text(self.SCRIPT)
         self.terminal.start(self.folder, [DLAB, "demo", "chat.scenario", "--share", "--port", 0], width=80, height=24)

@@ -29,6 +29,7 @@ struct options {
 	int64_t seed; /* -1: the scenario's */
 	bool plain, notes, automatic, check, share;
 	int64_t port;
+	const char *address;
 	struct record_spec record;
 };
 
@@ -193,10 +194,12 @@ static int play_on_screen(const struct scenario *d, const struct demo_cluster *c
 	struct err *e)
 {
 	char share[] = "--share", *port = xasprintf("--port=%d", (int)o->port);
-	char **shared = live_add_words(live_add_words(NULL, (char *[]){ share, port, NULL }), cluster->words);
+	char *address = o->address ? xasprintf("--bind=%s", o->address) : NULL;
+	char **shared = live_add_words(live_add_words(NULL, (char *[]){ share, port, address, NULL }), cluster->words);
 	int rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster->words, .cwd = cluster->cwd, .demo = d,
 		.shared = o->share ? shared : NULL, .automatic = o->automatic }, e);
 	free(port);
+	free(address);
 	command_free(shared);
 	return rc;
 }
@@ -346,6 +349,8 @@ static const struct cmd_option options[] = {
 	  .help = "show the speaker's notes for NAME, or for the demo running in another terminal" },
 	{ .name = "share", OPTION_FLAG(struct options, share),
 	  .help = "after the last step, let the class use the demo's nodes from their phones" },
+	{ .name = "bind", .value = "ADDRESS", OPTION_TEXT(struct options, address),
+	  .help = "with --share: listen only on this IPv4 or IPv6 address (default: all IPv4 addresses)" },
 	{ .name = "port", .value = "N", OPTION_NUMBER(struct options, port, 0, UINT16_MAX),
 	  .help = "with --share: the port to listen on (default 8400; 0 picks a free one)" },
 	THEME_OPTION,

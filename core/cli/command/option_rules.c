@@ -23,7 +23,7 @@ static const struct rule {
 	{ "open", "plain", .with = "still" },
 	{ "open", "view", .with = "plain home lesson" },
 	{ "demo", "size", .without = "record" },
-	{ "demo", "port", .without = "share" },
+	{ "demo", "port bind", .without = "share" },
 	{ "warp", "jobs", .without = "seeds" },
 	{ "maelstrom", "nemesis-interval", .without = "nemesis" },
 };
