@@ -8,9 +8,12 @@
 #include "course_view.h"
 #include "demo_cluster.h"
 #include "files.h"
+#include "folder_lab.h"
 #include "guide.h"
+#include "lab_folder.h"
 #include "lesson_files.h"
 #include "manual.h"
+#include "node_names.h"
 #include "roadmap.h"
 #include "site.h"
 #include "workspace.h"
@@ -124,6 +127,18 @@ static int add_capstone(struct site *s, struct err *e)
 	return rc;
 }
 
+/* A site does not register the study as a lab, but its demo may use the names of its nodes. */
+static int add_case_study_demo(struct site *s, const char *folder, struct err *e)
+{
+	struct lab *lab = lab_folder_read(folder, e);
+	if (!lab)
+		return -1;
+	node_names_declare(lab->id, folder_lab_of(lab)->node_names);
+	lab_folder_free(lab);
+	demo_list_add_folder(&s->demos, folder);
+	return 0;
+}
+
 static int add_case_studies(struct site *s, bool demos, struct err *e)
 {
 	glob_t found;
@@ -135,8 +150,8 @@ static int add_case_studies(struct site *s, bool demos, struct err *e)
 		struct site_page page = { .kind = SITE_OTHER, .word = word,
 			.file = arena_printf(&s->arena, "case-%s.html", word) };
 		rc = add_page(s, page, arena_printf(&s->arena, "%s/guide.md", found.gl_pathv[i]), e);
-		if (demos)
-			demo_list_add_folder(&s->demos, found.gl_pathv[i]);
+		if (demos && rc == 0)
+			rc = add_case_study_demo(s, found.gl_pathv[i], e);
 	}
 	globfree(&found);
 	return rc;
