@@ -228,17 +228,6 @@ static void take_lines(struct fabric *f, int node, bool eof)
 	}
 }
 
-static void reaped(struct fabric *f, int node)
-{
-	struct proc_node *n = &f->node[node];
-	int status = n->child.status;
-	struct buf text = BUF_EMPTY;
-	child_print_status(&text, status);
-	end_child(f, node, WIFSIGNALED(status) ? 1000 + WTERMSIG(status) : WEXITSTATUS(status), EXIT_OTHER,
-		buf_as_slice(&text));
-	buf_done(&text);
-}
-
 /* It may be on its way out; if it is not, look_after ends it. A server of raw sockets needs neither pipe. */
 static void pipe_closed(struct fabric *f, int node, enum exit_reason which)
 {
@@ -266,6 +255,23 @@ static void read_out(struct fabric *f, int node)
 		n->out_eof = true;
 		pipe_closed(f, node, EXIT_CLOSED_STDOUT);
 	}
+}
+
+/* Its last output may have come after the last poll. */
+static void reaped(struct fabric *f, int node)
+{
+	struct proc_node *n = &f->node[node];
+	take_logs(f, node, false);
+	for (int i = 0; i < DRAIN_ROUNDS && n->child.pid && !n->out_eof; i++)
+		read_out(f, node);
+	if (!n->child.pid)
+		return;
+	int status = n->child.status;
+	struct buf text = BUF_EMPTY;
+	child_print_status(&text, status);
+	end_child(f, node, WIFSIGNALED(status) ? 1000 + WTERMSIG(status) : WEXITSTATUS(status), EXIT_OTHER,
+		buf_as_slice(&text));
+	buf_done(&text);
 }
 
 /* --- writing --- */

@@ -272,8 +272,8 @@ bool sim_hoards(struct fabric *f, int node)
 	return much;
 }
 
-/* The process has ended, but a child of its own may hold its stdout, so that no end of file comes: what it said
- * before is read, and no more. */
+/* The process has ended or has closed its stdin, but no end of file may come, as when a child of its own holds its
+ * stdout: what it said before is read, and no more. */
 static void read_rest(struct fabric *f, int node, struct step *s)
 {
 	struct child *c = &f->child[node];
@@ -287,7 +287,7 @@ static void read_rest(struct fabric *f, int node, struct step *s)
 			break;
 	}
 	if (c->pid)
-		sim_ended(f, node, "stdout");
+		sim_ended(f, node, "stdin");
 }
 
 /* What a read that waits is interrupted for. True when the step is over. */
@@ -298,10 +298,8 @@ static bool look_up(struct fabric *f, int node, struct step *s)
 	const struct event_queue *told = &f->router.queue; /* it begins with the step's input */
 	if (!s->loud && !f->init_pending[node] && told->n)
 		sleep_watch_sample(&f->sleeper, c, &told->ring[told->head]);
-	if (child_reap(c))
+	if (child_reap(c) || child_reads_no_more(c)) /* an exit closes the pipes before it can be reaped */
 		read_rest(f, node, s);
-	else if (child_reads_no_more(c))
-		sim_ended(f, node, "stdin");
 	else if (too_late(f, node, s))
 		stuck(f, node, s);
 	else

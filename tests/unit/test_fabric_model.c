@@ -3,6 +3,8 @@
 #include "fabric_node.h"
 #include "golden.h"
 
+#include <sys/wait.h>
+
 #include "fabric.h"
 #include "server_node.h"
 #include "trace.h"
@@ -442,6 +444,23 @@ static void misbehaviour_is_an_event(void **state)
 		}
 }
 
+/* The second message finds its stdin closed, so the fabric notices the exit before it has polled the node's stdout. */
+static void the_last_output_comes_before_the_exit(void **state)
+{
+	(void)state;
+	prepare(&fabric_proc, 1, "", 1);
+	start();
+	while (!w->node[0].is_ready)
+		run_for(10);
+	pid_t pid = w->ops->pid(w->f, 0);
+	post(0, "\"fail\":\"no newline\"");
+	expect_events(&(struct misbehaviour){ .fail = "no newline", .events = { "no newline" } }, PROC);
+	waitid(P_PID, (id_t)pid, &(siginfo_t){ 0 }, WEXITED | WNOWAIT);
+	post(0, "\"hops\":0");
+	expect_events(&(struct misbehaviour){ .fail = "exit", .events = { "apply n1", ": xxx", "exit n1" } }, PROC);
+	finish();
+}
+
 /* --- what a fabric can do --- */
 
 /* Of two files from one step, a crash can undo the second, but only if the node is watched and down. */
@@ -521,7 +540,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(sim_in_lockstep), cmocka_unit_test(sim_with_traced_nodes), cmocka_unit_test(proc),
 		cmocka_unit_test(a_backlog_arrives_whole), cmocka_unit_test(misbehaviour_is_an_event),
-		cmocka_unit_test(a_crash_can_tear_a_step),
+		cmocka_unit_test(the_last_output_comes_before_the_exit), cmocka_unit_test(a_crash_can_tear_a_step),
 		cmocka_unit_test(a_server_node_names_its_needs), cmocka_unit_test(each_fault_is_possible_or_refused),
 	};
 	if (argc == 3 && strcmp(argv[1], "node") == 0)
