@@ -21,6 +21,8 @@ enum test_mode {
 enum test_event_kind {
 	TEST_EVENT_RUNNING = 'r',
 	TEST_EVENT_PASSED = 'p',
+	TEST_EVENT_COMPLETES = 'c', /* TEST_QUICK: the next pass would complete its part, so the parent records it */
+	TEST_EVENT_COMPLETES_WITH_SKIPS = 's', /* likewise, for a pass that is `incomplete` (progress.h) */
 	TEST_EVENT_LISTED_FAILED = 'F', /* sent with its line in the list of tests, long before its verdict */
 	TEST_EVENT_LISTED_UNKNOWN = 'N', /* likewise */
 	TEST_EVENT_FAILED = 'f', /* sent once its verdict is in the output; with -x, also before the reruns */

@@ -111,4 +111,46 @@ ok 'earlier results are cleared' hasnt 'did not pass' shown
 keys q; ok 'q leaves' shows 'left=0'
 keys 'echo seen' Enter; ok 'the terminal is as it was' shows '> echo seen'
 
+# --- the recheck. Only "ids-out-of-order" uses this id, and the node takes the type of its reply from a file ---
+cat > waiting.py <<END
+import os, sys, time
+sys.path.insert(0, os.getcwd())
+from dlab import Node
+node = Node()
+@node.on("echo")
+def echo(msg):
+    body, kind = msg["body"], "echo_ok"
+    if body.get("msg_id") == 2**31:
+        while not (kind := open("$work/reply").read()):
+            time.sleep(0.05)
+    if body.get("in_reply_to") is None:
+        node.reply(msg, {"type": kind, "echo": body.get("echo")})
+node.run()
+END
+line_is_open() { (cd ws && "$dlab" next) | grep -q 'Now: test "unicode" of echo'; }
+: > reply
+(cd ws && save ../waiting.py)
+python3 - <<'END'
+import sqlite3
+with sqlite3.connect("ws/.dlab/progress.db") as db:
+    db.execute("DELETE FROM tests")
+    for test in "one three-nodes ids-out-of-order unknown-type garbage storm long-line".split():
+        db.execute("INSERT INTO tests VALUES('echo', ?, 1, 1, 1, 'PASS', '', 1, 1)", [test])
+END
+start 100 30 "cd ws; ${dlab@Q} watch"
+ok 'the recheck is shown' shows 'Rechecking ids-out-of-order'
+ok 'below the result of the part' has "This part's own tests pass." shown
+ok 'which offers nothing yet' hasnt 'Press n' shown
+ok 'and is not complete' line_is_open
+mapfile -t running < <(tests_in "$work/ws")
+(cd ws && save ../waiting.py)
+ok 'a save interrupts the recheck' have_ended "${running[@]}"
+printf wrong > reply
+ok 'a regression' shows 'An earlier part broke. The test "ids-out-of-order"'
+ok 'takes the place of that result' hasnt 'own tests pass' shown
+ok 'and leaves the part open' line_is_open
+printf echo_ok > reply
+keys t; ok 'the next part is offered after the repair' shows 'Press n to move on'
+ok 'with all points' grep -q '^100 of 100 points' <(cd ws && "$dlab" list echo)
+
 finish

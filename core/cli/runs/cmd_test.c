@@ -362,17 +362,30 @@ static void send_failure(const struct plan *p, const struct test_report *t)
 		send_event(p, t->worst->result.verdict == VERDICT_FAIL ? TEST_EVENT_FAILED : TEST_EVENT_NO_VERDICT, t);
 }
 
-/* A save runs a part's tests whether or not their code is written. A directed test that this code has not passed
- * must still pass with this very seed, so its violation adds nothing but a reproach. */
-static bool is_first_attempt(const struct plan *p, const struct test_report *t)
+static bool has_passed_since_reset(const struct plan *p, const struct test *t)
 {
 	struct arena arena;
 	struct progress_row row = { .first_pass_s = 0 };
 	arena_init(&arena);
-	progress_find(p->progress, p->lab->id, t->test->id, &arena, &row, &(struct err){ "" });
+	progress_find(p->progress, p->lab->id, t->id, &arena, &row, &(struct err){ "" });
 	arena_done(&arena);
+	return row.first_pass_s && !row.restarted;
+}
+
+/* A save runs a part's tests whether or not their code is written. A directed test that this code has not passed
+ * must still pass with this very seed, so its violation adds nothing but a reproach. */
+static bool is_first_attempt(const struct plan *p, const struct test_report *t)
+{
 	return p->mode == TEST_QUICK && t->test->storms <= 1 && t->violated_seed == 1 &&
-		(!row.first_pass_s || row.restarted);
+		!has_passed_since_reset(p, t->test);
+}
+
+static bool completes_part(const struct plan *p, const struct test *test)
+{
+	for (const struct test *t = NULL; (t = catalogue_next_test(p->lab, t));)
+		if (t != test && catalogue_part(t) == catalogue_part(test) && !has_passed_since_reset(p, t))
+			return false;
+	return !has_passed_since_reset(p, test);
 }
 
 static void record_test(struct plan *p, struct test_report *t)
@@ -390,6 +403,10 @@ static void record_test(struct plan *p, struct test_report *t)
 		.incomplete = t->skipped && !p->fabric->deterministic };
 	if (p->mode == TEST_FINISHED || (*t->violated && (is_first_attempt(p, t) || road_is_practice(p->lab, p->progress))))
 		r.violated = NULL;
+	if (p->mode == TEST_QUICK && r.passed && !r.partial && completes_part(p, t->test)) {
+		r.partial = true;
+		send_event(p, r.incomplete ? TEST_EVENT_COMPLETES_WITH_SKIPS : TEST_EVENT_COMPLETES, t);
+	}
 	struct err e;
 	if (progress_record(p->progress, &r, 1, &e) != 0)
 		warn_not_recorded(&e);

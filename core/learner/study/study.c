@@ -181,6 +181,9 @@ const struct test *study_open_test(const struct study *s)
 	for (size_t i = 0; i < s->tests_n; i++)
 		if (study_is_current(s, &s->tests[i]) && s->tests[i].result != RESULT_PASSED)
 			return s->tests[i].test;
+	for (const struct study_test *t = s->tests; t < s->tests + s->tests_n; t++)
+		if (study_is_earlier(s, t) && t->result == RESULT_FAILED)
+			return t->test;
 	return NULL;
 }
 

@@ -2,7 +2,8 @@
  *
  * A save starts a round, which stops at its first failure. Its steps are in enum study_step.
  * A round runs only the first storms (test_events.h), and no test runs between rounds.
- * Only `dlab test` records results. Nothing here draws or reads keys. */
+ * `dlab test` records the results, apart from the pass that completes a part: that waits until the round has passed,
+ * so that code which breaks an earlier part completes nothing. Nothing here draws or reads keys. */
 #ifndef DLAB_STUDY_H
 #define DLAB_STUDY_H
 
@@ -37,6 +38,7 @@ struct study_test {
 	bool ever_passed;         /* since the lab was last reset */
 	bool restarted;           /* it passed only before that */
 	bool outdated;            /* it ran only before that */
+	bool unrecorded, has_skips; /* see TEST_EVENT_COMPLETES */
 	uint64_t last_seed;
 	struct violation repeated; /* its latest run of STEP_FAILURES in this round */
 };
@@ -103,7 +105,9 @@ void study_refresh(struct study *);
 int study_need_starter(struct study *, struct err *);
 bool study_is_finished(const struct study *, const struct lab *);
 bool study_is_current(const struct study *, const struct study_test *);
-/* The test that failed, or else the part's first that does not pass; or NULL. */
+/* Whether a round rechecks it. */
+bool study_is_earlier(const struct study *, const struct study_test *);
+/* The test that failed, or else the part's first that does not pass, or else one that broke earlier; or NULL. */
 const struct test *study_open_test(const struct study *);
 
 /* study_round.c */

@@ -1,5 +1,6 @@
 /* study_round.c - runs the steps of a round, in `dlab test` processes. */
 #include <stdlib.h>
+#include <time.h>
 
 #include "changes.h"
 #include "code_findings.h"
@@ -37,7 +38,7 @@ void study_stop(struct study *s)
 {
 	clear_round(s);
 	for (size_t i = 0; i < s->tests_n; i++) {
-		s->tests[i].fresh = false;
+		s->tests[i].fresh = s->tests[i].unrecorded = false;
 		s->tests[i].repeated.test = NULL;
 	}
 }
@@ -53,7 +54,7 @@ void study_run(struct study *s)
 
 /* --- what runs next --- */
 
-static bool is_earlier(const struct study *s, const struct study_test *t)
+bool study_is_earlier(const struct study *s, const struct study_test *t)
 {
 	return !s->chosen && t->part >= 0 && t->part < s->part && (t->ever_passed || s->mode == TEST_ALL);
 }
@@ -65,9 +66,9 @@ static bool is_in_step(const struct study *s, enum study_step step, const struct
 	if (step == STEP_PART)
 		return study_is_current(s, t);
 	if (step == STEP_EARLIER)
-		return is_earlier(s, t);
+		return study_is_earlier(s, t);
 	bool is_due = s->mode == TEST_ALL || s->next.lab != s->lab || t->result == RESULT_FAILED;
-	return study_is_current(s, t) || (is_earlier(s, t) && is_due);
+	return study_is_current(s, t) || (study_is_earlier(s, t) && is_due);
 }
 
 static void end_round(struct study *s, enum study_state state, int status)
@@ -133,13 +134,23 @@ static bool start_failure(struct study *s)
 	struct progress *p = progress_look(s->w.state, &(struct err){ "" });
 	for (size_t i = 0; i < s->tests_n && !v.test; i++) {
 		t = &s->tests[i];
-		if (!t->outdated && (study_is_current(s, t) || is_earlier(s, t)))
+		if ((!t->outdated || t->unrecorded) && (study_is_current(s, t) || study_is_earlier(s, t)))
 			v = failure_of(s, t, p);
 	}
 	progress_close(p);
 	if (v.test)
 		repeat(s, t, v);
 	return v.test;
+}
+
+static void record_completion(struct study *s, struct study_test *t)
+{
+	struct progress *p = progress_open(s->w.state, &s->notice);
+	if (p)
+		progress_record(p, &(struct progress_result){ .lab = s->lab->id, .test = t->test->id, .verdict = "PASS",
+			.passed = true, .incomplete = t->has_skips, .seed = 1, .time_s = time(NULL) }, 1, &s->notice);
+	progress_close(p);
+	t->unrecorded = false;
 }
 
 static void continue_round(struct study *s)
@@ -150,7 +161,14 @@ static void continue_round(struct study *s)
 	for (; s->step < STEP_END; s->step++)
 		if (s->step == STEP_FAILURES ? start_failure(s) : start_tests(s))
 			return;
-	if (!start_failure(s)) /* a violation from before `dlab reset` has waited until its test was reached */
+	if (start_failure(s)) /* a violation from before `dlab reset` has waited until its test was reached */
+		return;
+	for (struct study_test *t = s->tests; t < s->tests + s->tests_n; t++)
+		if (t->unrecorded)
+			record_completion(s, t);
+	study_refresh(s);
+	s->step = STEP_STORMS; /* a course may now lead to another lab, so that the earlier storms are due */
+	if (!start_tests(s))
 		end_round(s, STUDY_PASSED, EXIT_PASSED);
 }
 
@@ -234,6 +252,9 @@ static void take_event(struct study *s, struct study_test *t, const struct test_
 		s->failed_run = *event->file ? xstrdup(event->file) : NULL;
 		read_verdict(s);
 		end_round(s, STUDY_FAILED, EXIT_FAILED); /* the process goes on, to find its source lines and faults */
+	} else if (event->kind == TEST_EVENT_COMPLETES || event->kind == TEST_EVENT_COMPLETES_WITH_SKIPS) {
+		t->unrecorded = true;
+		t->has_skips = event->kind == TEST_EVENT_COMPLETES_WITH_SKIPS;
 	} else if (event->kind == TEST_EVENT_PASSED && !s->one_seed) {
 		t->result = RESULT_PASSED;
 		t->fresh = true;

@@ -168,9 +168,19 @@ void study_print_tests(struct buf *b, const struct study *x, const struct style 
 
 /* --- the status --- */
 
+static bool own_tests_have_run(const struct study *x)
+{
+	for (const struct study_test *t = x->tests; t < x->tests + x->tests_n; t++)
+		if (study_is_current(x, t) && !t->fresh)
+			return false;
+	return true;
+}
+
 static void print_running(struct buf *b, const struct study *x, const struct style *s)
 {
 	struct buf text = BUF_EMPTY;
+	if (x->active && study_is_earlier(x, x->active) && own_tests_have_run(x))
+		study_print_line(b, s, s->green, "%s This part's own tests pass. The earlier parts must too.", s->pass);
 	if (!x->active)
 		buf_str(&text, x->state == STUDY_DUE || x->step <= STEP_PART ? "Starting the tests" : "Continuing the tests");
 	else if (x->one_seed)
