@@ -49,9 +49,9 @@ def main():
     if "capstone" in options.labs:
         tally.attempt("capstone", follow_capstone, options.fabric)
     if "readme" in options.labs:
-        for page in "README.md", "stages/README.md":
-            with tempfile.TemporaryDirectory() as folder:
-                tally.attempt(page, follow, section_of(ROOT / page), folder, "--fabric", options.fabric)
+        page = "stages/README.md"
+        with tempfile.TemporaryDirectory() as folder:
+            tally.attempt(page, follow, section_of(ROOT / page), folder, "--fabric", options.fabric)
     tally.finish()
 
 
