@@ -3,9 +3,11 @@
 import re
 import shlex
 
-from harness import main
+from harness import DLAB, main
 from own_lab_fixtures import LabCase
+from test_edit_live import EDITOR
 from test_servers import CLIENT, LAB, SERVER
+from tmux_terminal import Terminal
 
 HEAD = 'server: python3 -B "$DLAB_EXERCISE/server.py"\nclient: client.py\nexercise: code'
 FORGETFUL = SERVER.replace("value = peer.recv(100).strip() or value", "peer.recv(100)")
@@ -52,6 +54,30 @@ class Exercise(LabCase):
         self.assertIn("the reference passes", self.dlab("check-lab labs/mine --seeds 1"))
         self.assertNotIn("listener", self.dlab("solution mine", status=1))
         self.assertIn("or value", self.dlab("solution mine --anyway"))
+
+    def test_an_exercise_needs_something_to_fix(self):
+        self.assertIn("original code fails short", self.dlab("check-lab labs/mine"))
+        self.write("labs/mine/code/server.py", SERVER)
+        self.assertIn("original code passes every test", self.dlab("check-lab labs/mine", status=1))
+
+    def test_the_dashboard_repeats_a_run_with_the_edited_copy(self):
+        self.dlab("next mine")
+        terminal = Terminal(self.work / "tmux")
+        self.addCleanup(terminal.close)
+        terminal.start(self.work, ["env", EDITOR, DLAB, "run", "mine", "-n", "1", "--watch"], 130, 40)
+        terminal.wait("ime is paused")
+        for request, answer in ("write value=54321", "write 54321 .*done"), ("read", "wrong: null"):
+            terminal.press(f":n1 {request}\r")
+            terminal.wait(lambda screen: screen.has(answer) and screen.has("PAUSED"), answer)
+        terminal.press("e")
+        terminal.wait("EDITING .*mine/server.py")
+        self.copy.write_text(SERVER)
+        terminal.press("Enter")
+        terminal.wait("Press R to repeat")
+        terminal.press("u")
+        terminal.wait("going back needs the old code")
+        terminal.press("R")
+        terminal.wait("read .*54321")
 
     def test_the_folder_must_be_in_a_lab_of_servers(self):
         for head in HEAD.replace("code", "../code"), "exercise: code":

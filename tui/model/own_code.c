@@ -34,17 +34,22 @@ void own_code_free(struct own_code *code)
 	free(code);
 }
 
+static bool runs_own_code(struct dash *d, char *const *argv)
+{
+	bool has_names = source_lanes(d->source)->has_own_names; /* a Compose project's code is in its images */
+	return is_exercise_copy(argv) || (!inject_state(d).servers && !has_names);
+}
+
 void own_code_attach(struct dash *d, struct own_code *code)
 {
 	const char *options = source_meta(d->source, STORE_OPTIONS);
-	bool is_own = code && !strstr(options, "\"reference\":true") && !inject_state(d).servers &&
-		!source_lanes(d->source)->has_own_names; /* a Compose project's code is in its images */
-	struct store_run *run = is_own ? store_open(source_path(d->source), &(struct err){ "" }) : NULL;
+	bool may_be_own = code && !strstr(options, "\"reference\":true");
+	struct store_run *run = may_be_own ? store_open(source_path(d->source), &(struct err){ "" }) : NULL;
 	char **argv = run ? runfile_command(run) : NULL;
 	struct slice lab = lab_of_run(slice_of(source_meta(d->source, STORE_LAB)), slice_of(options));
 	own_code_free(d->code);
-	d->code = argv ? code : NULL;
-	if (argv)
+	d->code = argv && runs_own_code(d, argv) ? code : NULL;
+	if (d->code)
 		node_code_set_command(&code->node, lab, argv, source_meta(d->source, STORE_CWD));
 	else
 		own_code_free(code);

@@ -12,6 +12,7 @@
 #include "changes.h"
 #include "files.h"
 #include "node_choice.h"
+#include "server_node.h"
 #include "subprocess.h"
 
 enum { LOOK_EVERY_MS = 300, BUILD_OUTPUT_MAX = 1 << 15 };
@@ -63,6 +64,12 @@ static void add_named(struct node_code *c, const char *path)
 	}
 }
 
+bool is_exercise_copy(char *const *argv)
+{
+	const char *folder = server_node_exercise(argv);
+	return folder && *folder == '/';
+}
+
 void node_code_set_command(struct node_code *c, struct slice lab, char *const *argv, const char *cwd)
 {
 	const char *id = arena_copy(&c->arena, lab).s;
@@ -75,8 +82,11 @@ void node_code_set_command(struct node_code *c, struct slice lab, char *const *a
 	}
 	changes_close(c->changes);
 	c->changes = NULL;
-	for (; *argv; argv++)
+	char *exercise[] = { server_node_exercise(argv), NULL };
+	for (argv = exercise[0] ? exercise : argv; *argv; argv++)
 		add_named(c, **argv == '/' ? arena_printf(&c->arena, "%s", *argv) : path_join(&c->arena, cwd, *argv));
+	if (exercise[0] && c->named.n)
+		c->file = c->named.path[0];
 	c->digest = digest_of(c);
 }
 

@@ -1,7 +1,8 @@
 /* node_code.h - the code of a live run's nodes: where it is, whether it has changed since they started, and its build.
  *
- * For a workspace's own command, the code is every source file of the workspace, since labs import each other. For any
- * other command, it is the files that the command names, and the source files beside its scripts. */
+ * For a workspace's own command, the code is every source file of the workspace, since labs import each other. For an
+ * exercise, it is the source files in its folder. For any other command, it is the files that the command names, and
+ * the source files beside its scripts. */
 #ifndef DLAB_NODE_CODE_H
 #define DLAB_NODE_CODE_H
 
@@ -27,6 +28,8 @@ struct node_code {
 void node_code_open(struct node_code *);
 void node_code_set_command(struct node_code *, struct slice lab, char *const *argv, const char *cwd);
 void node_code_close(struct node_code *);
+/* Whether the command runs a learner's copy of an exercise. */
+bool is_exercise_copy(char *const *argv);
 /* True once for each change. Without `thorough` it is cheap enough for every frame, but may be a second late. */
 bool node_code_poll(struct node_code *, bool thorough);
 

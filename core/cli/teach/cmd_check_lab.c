@@ -205,15 +205,17 @@ static void check_reference(struct check *c)
 
 /* --- nodes that must fail --- */
 
-/* Tries one test, or with NULL each in turn. A node that cannot even start shows nothing about the tests. */
-static void check_fails(struct check *c, const char *who, const char *path, const struct test *only, size_t seeds)
+/* Tries one test, or with NULL each in turn. A node that cannot even start shows nothing about the tests.
+ * Takes the words. A starter gets only the seeds that a student's `dlab test` tries. */
+static void check_fails(struct check *c, const char *who, char **words, const struct test *only, bool is_starter)
 {
 	struct err e;
 	struct job *j = NULL;
-	char **argv = resolve(c, who, script_command(path), c->folder, &e);
+	char **argv = resolve(c, who, words, c->folder, &e);
 	for (const struct test *t = only ? only : c->lab->tests; argv && t->id; t++) {
 		job_free(j);
-		j = try_test(c, who, argv, t, seeds ? seeds : seeds_of(c, t, WRONG_SEEDS));
+		size_t usual = t->storms ? t->storms : 1;
+		j = try_test(c, who, argv, t, is_starter ? usual : seeds_of(c, t, WRONG_SEEDS));
 		if (!j || only || j->result.verdict != VERDICT_PASS)
 			break;
 	}
@@ -242,10 +244,20 @@ static void check_starter(struct check *c)
 		workspace_copy_sdk(c->home, python, root, &e) == 0;
 	char *file = made ? starter_file(folder, python, c->lab->id) : NULL;
 	if (file)
-		check_fails(c, "the starter", arena_printf(&c->arena, "%s/%s", folder, file), NULL, 1);
+		check_fails(c, "the starter", script_command(arena_printf(&c->arena, "%s/%s", folder, file)), NULL, true);
 	else
 		say(c, false, "the starter: %s", made ? "start/python has no main file" : e.text);
 	free(file);
+}
+
+static void check_exercise(struct check *c)
+{
+	struct err e;
+	char **words = server_lab_command(c->lab, &e);
+	if (words)
+		check_fails(c, "the exercise's original code", words, NULL, true);
+	else
+		say_error(c, "the exercise", &e);
 }
 
 /* The word after "test:" in a comment at the top of the file; or NULL. */
@@ -277,7 +289,7 @@ static bool check_wrong_node(struct check *c, const char *file)
 	if (id && !t)
 		say(c, false, "%s names the test \"%s\", which the lab does not have", name, id);
 	else
-		check_fails(c, name, path, t, 0);
+		check_fails(c, name, script_command(path), t, false);
 	return true;
 }
 
@@ -331,6 +343,8 @@ static int check_copy(struct check *c, const struct lab *original)
 	if (for_students)
 		check_lesson(c);
 	check_reference(c);
+	if (!c->world_failed && lab_exercise(c->lab))
+		check_exercise(c);
 	if (!c->world_failed && for_students)
 		check_starter(c);
 	if (!c->world_failed && for_students)
