@@ -658,7 +658,9 @@ static void name_pods(struct pods *p)
 {
 	for (int i = 0; i < p->count; i++) {
 		const char *node = is_clients(p, i) ? "clients" : lane_name(p->cluster->lanes, i);
-		snprintf(p->pod[i].name, sizeof p->pod[i].name, "%.40s-%.30s", p->run, node);
+		/* The container of a node "jaeger-agent" must not take the name of the agent of "jaeger". */
+		const char *suffix = slice_ends_with(slice_of(node), "-agent") ? ".node" : "";
+		snprintf(p->pod[i].name, sizeof p->pod[i].name, "%.40s-%.30s%s", p->run, node, suffix);
 		snprintf(p->pod[i].agent, sizeof p->pod[i].agent, "%.40s-%.30s-agent", p->run, node);
 	}
 }

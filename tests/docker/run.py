@@ -828,6 +828,20 @@ def a_broken_server_or_client_gives_no_verdict():
 
 
 @check
+def named_nodes_run_their_own_servers():
+    """The second node's container would have the name of the first one's agent."""
+    own_lab("client: client.py\nnode: web\nserver: python3 -m http.server 8001\n"
+            "node: web-agent\nserver: python3 -m http.server 8002\n"
+            "part: one\nworkload: echo\ntest: short\npoints: 100\ntarget: web\nduration: 2s\nrate: 5\n"
+            "faults: 500ms kill web-agent for 500ms\n",
+            client="from dlab_client import connect\n"
+                   "def ready(): return connect(8001, 'web') and connect(8002, 'web-agent')\n"
+                   "def on_echo(request): return {'echo': request['echo']}\n")
+    done = dlab("test", "mine", "--fabric", "docker")
+    need(done.returncode == 0 and "web-agent was killed" in logs(HERE.folder), done.stdout)
+
+
+@check
 def socket_traffic_is_captured():
     done = call(sys.executable, ROOT / "tests/docker/capture.py", limit=1800)
     need(done.returncode == 0, done.stdout[-8000:])
@@ -948,7 +962,8 @@ def run_one(name, function, _):
 ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, the_advertised_commands, a_wrong_broadcast_fails, sockets_in_c_passes,
                     strangers_are_graded, no_permission, a_killed_harness_leaves_nothing, hostile_network,
                     reused_containers_keep_no_state, containers_that_keep_state_are_replaced, the_manuals_example,
-                    an_image_of_another_dlab, a_virtual_environment, socket_traffic_is_captured)
+                    an_image_of_another_dlab, a_virtual_environment, socket_traffic_is_captured,
+                    named_nodes_run_their_own_servers)
 
 
 def run_all(chosen):
