@@ -284,13 +284,14 @@ void served_run_begin(struct served_run *s, struct live_commands *commands)
 
 /* --- visitors --- */
 
-static void print_audience(const struct audience *audience)
+static void print_audience(const struct audience *audience, const struct lanes *lanes)
 {
 	json_t *rows = audience_status(audience);
-	printf("node  people  succeeded    refused  timed out\n");
+	int width = int_max(4, lanes_name_width(lanes));
+	printf("%-*s  people  succeeded    refused  timed out\n", width, "node");
 	for (size_t i = 0; i < json_array_size(rows); i++) {
 		const json_t *row = json_array_get(rows, i);
-		printf("%-4s %7lld", json_text(row, "node"), (long long)json_get_int(row, "people", 0));
+		printf("%-*s %7lld", width, json_text(row, "node"), (long long)json_get_int(row, "people", 0));
 		for (size_t outcome = 0; outcome < VISITOR_OUTCOMES; outcome++)
 			printf(" %10lld", (long long)json_integer_value(json_array_get(json_get(row, "total"), outcome)));
 		printf("\n");
@@ -317,7 +318,7 @@ int served_run_visitors(struct served_run *s, struct slice word, struct err *e)
 		return err_set(e, "visitors takes on, off, new or nothing");
 	if (word.n)
 		share_set_paused(slice_is(word, "off"));
-	print_audience(s->gateway->audience);
+	print_audience(s->gateway->audience, &s->play->lanes);
 	if (share_is_paused())
 		printf("Visitors are paused, and their text is hidden. Type `visitors on` to let them continue.\n");
 	return 0;

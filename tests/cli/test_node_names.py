@@ -7,6 +7,7 @@ import socket
 from harness import main
 from own_lab_fixtures import LabCase
 from serving import Server
+from test_share import BoundServer
 
 HEADER = """lab: 1
 name: tiers
@@ -153,6 +154,17 @@ class Names(LabCase):
             by_number, by_name = (self.dlab(words.format(node)) for node in ("n2", "order"))
             self.assertEqual(by_number.replace("=n2", "=order"), by_name)
             self.assertNotIn('node_id="web"', by_name)
+
+    def test_a_board_without_room_for_rows_has_a_named_column_for_each_node(self):
+        names = ["web", "order", "main-db", *(f"w{i}" for i in range(14))]
+        self.write("labs/tiers/lab.txt", HEADER + "".join(f"node: {name}\n" for name in names) + TESTS)
+        self.write("labs/tiers/client.py", "def ready(): return True\ndef status(): return {'data': {'x': 1}}\n")
+        self.dlab("run tiers --store run.db", typed="go 1s\n")
+        self.assertRegex(self.dlab("open run.db --still - --view cluster --size 99x20 --keys G"), "web +o~r +m~b +w0")
+
+    def test_the_table_of_visitors_is_aligned(self):
+        with BoundServer(self.work, "tiers", "--bind", "127.0.0.1") as server:
+            self.assertRegex(server.type("visitors"), "node     people .*\nmain-db       0 ")
 
     def test_a_grader_program_sees_the_names(self):
         self.write("labs/tiers/grader.py", GRADER)

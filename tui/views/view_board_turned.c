@@ -2,11 +2,13 @@
  *
  * A cell has as much of its text as fits, or a block where all of a kind say the same; at the end of a row stands
  * what most of them say, and how many do. With more nodes than columns that is all there is. */
+#include "compare.h"
 #include "overflow.h"
+#include "shorten.h"
 #include "text.h"
 #include "view_board.h"
 
-enum { NAME_W = 12, COUNT_W = 17, CELL_MOST = 4, HEAD_H = 3 };
+enum { NAME_W = 12, COUNT_W = 17, CELL_MOST = 4, NAMED_CELL_LEAST = 4, HEAD_H = 3 };
 
 struct turned {
 	const struct painter *a;
@@ -24,7 +26,7 @@ static void place_nodes(struct turned *t)
 {
 	const struct board_plan *p = &t->a->p;
 	int room = p->r.w - NAME_W - COUNT_W - 2 * (p->parts - 1), n = p->l->nodes, x = p->r.x + NAME_W;
-	t->cell_w = room / n > CELL_MOST ? CELL_MOST : room / n;
+	t->cell_w = int_min(room / n, int_max(CELL_MOST, lanes_name_width(p->l) + 1));
 	for (int i = 0; i < n; i++) {
 		if (i > 0 && p->part[i] != p->part[i - 1])
 			x += 2;
@@ -33,17 +35,30 @@ static void place_nodes(struct turned *t)
 	}
 }
 
+/* A node's number stands in for a name that has no room. */
+static void draw_heading(const struct turned *t, int node, int look)
+{
+	const struct painter *a = t->a;
+	char room[SHORT_NAME_MAX + 1];
+	int number = node + a->p.l->first, x = t->x[node];
+	if (a->p.l->has_own_names && t->cell_w >= NAMED_CELL_LEAST) {
+		grid_printf(a->g, x, a->p.r.y, -1, look, "%s", shorten_name(room, lane_name(a->p.l, node), t->cell_w - 1));
+		return;
+	}
+	if (number >= 10)
+		grid_put(a->g, x, a->p.r.y, look, '0' + number / 10 % 10);
+	grid_put(a->g, x, a->p.r.y + 1, look, '0' + number % 10);
+}
+
 static void draw_nodes(const struct turned *t)
 {
 	const struct painter *a = t->a;
 	if (t->cell_w < 1)
 		overflow_count(a->g, a->p.r.x + NAME_W + 1, a->p.r.y, a->p.r.w - NAME_W - 1, a->p.l->nodes, "nodes");
 	for (int i = 0; i < a->p.l->nodes && t->cell_w > 0; i++) {
-		int number = i + a->p.l->first, x = t->x[i], life = a->p.m->node[i].life;
+		int x = t->x[i], life = a->p.m->node[i].life;
 		int look = life == LIFE_DOWN ? LOOK_RED : dash_selection_look(a->d, i);
-		if (number >= 10)
-			grid_put(a->g, x, a->p.r.y, look, '0' + number / 10 % 10);
-		grid_put(a->g, x, a->p.r.y + 1, look, '0' + number % 10);
+		draw_heading(t, i, look);
 		int32_t state = a->p.b->row[i].leads ? either(a, 0x2605, '*') : ' ';
 		if (life != LIFE_UP)
 			state = grid_glyph(a->g, life == LIFE_DOWN ? GLYPH_GONE : GLYPH_PAUSED);
