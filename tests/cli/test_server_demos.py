@@ -130,6 +130,13 @@ class ServerDemo(Case):
     def screen(self, step, size="80x24"):
         return self.dlab(f"demo run.db --record - --step {step} --size {size}")
 
+    def test_a_plot_stays_above_a_table_of_claims(self):
+        claims = "".join(f"n{i} echo echo=a\nclaim: n{i} answered\n" for i in (1, 2, 3))
+        (self.work / "a.scenario").write_text(f"scenario: 1\nlab: echo\ncaption: Ask.\nsubject: Echoes\n{claims}"
+                                              "kill n1\ngo 1s\ncaption: Its plot.\nview: plot\n")
+        self.dlab("demo a.scenario --record run.db")
+        self.assertRegex(self.screen(2), r"(?s)failures.*0 s.*Echoes.*n1 .*answered.*n3 .*answered")
+
     def test_a_purchase(self):
         lab = self.work / "labs/chain"
         lab.mkdir(parents=True)

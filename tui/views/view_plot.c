@@ -288,7 +288,8 @@ static struct heights heights_of(const struct plot_window *w, int h, bool is_dem
 	spare -= nodes + (nodes > 0);
 	struct heights s = { .nodes = nodes };
 	int least = int_min(w->high - w->low + 2, LATENCY_LEAST + 1); /* the heading, and a row for each power of ten */
-	if (spare >= LATENCY_LEAST || is_demo)
+	bool can_squeeze = h - FRAME_H - (kinds > 0) > int_max(LATENCY_LEAST, least); /* with one row of successes */
+	if (spare >= LATENCY_LEAST || (is_demo && can_squeeze))
 		s.latency = int_max(int_max(LATENCY_LEAST, least), int_min(LATENCY_MOST, spare - 1));
 	int room = h - FRAME_H - s.latency - (nodes > 0);
 	s.merged = kinds > 1 && room - kinds - nodes < RATE_LEAST;
