@@ -59,7 +59,7 @@ bool replayer_tick(struct replayer *r, struct dash *d, int64_t dt_ns)
 	source_reveal(d->source, demo_place_at(d, &r->script, r->step, wanted_ns).seq);
 	d->follow = false;
 	dash_tick(d, dt_ns);
-	if (wanted_ns >= script_step_end(&r->script, r->step).t_ns)
+	if (wanted_ns >= script_step_end(&r->script, r->step).t_ns || !d->playing) /* it stops at the run's last event */
 		show_step(r, d, r->step + 1);
 	return true;
 }
