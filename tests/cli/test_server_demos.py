@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """A demo of eight socket servers: selecting their messages by type, wrong replies in every view, and the plot."""
 import re
+from contextlib import closing
 
 from case_studies import FOLDER
-from harness import Case, main
+from harness import DLAB, Case, main
+from tmux_terminal import Terminal
 
 LAB = """lab: 1
 name: chain
@@ -157,6 +159,16 @@ class ServerDemo(Case):
         self.assertEqual(re.findall(r"echo (early|late)", self.screen(3)), ["late"])
         self.assertIn("ok: 1 ", self.screen(4))
 
+    def test_a_recording_reaches_its_end_after_the_last_event(self):
+        (self.work / "a.scenario").write_text("scenario: 1\nlab: echo\nnodes: 1\ncaption: Ask.\nn1 echo echo=a\n"
+                                              "go 1s\ncaption: Nothing followed.\n")
+        self.dlab("demo a.scenario --record run.db")
+        with closing(Terminal(str(self.work / "tmux"))) as terminal:
+            terminal.start(self.work, [DLAB, "demo", "run.db"])
+            terminal.wait("Press PgDn")
+            terminal.press("NPage")
+            terminal.wait("Nothing followed")
+
     def test_a_partition_lists_every_name(self):
         screens = self.dlab("demo", FOLDER / "storefront/demo.db", "--record", "-")
         self.assertIn("partition lb web order pay db queue mail | cache", screens)
@@ -170,7 +182,7 @@ class ServerDemo(Case):
         chosen = self.screen(5, "120x35")
         self.assertRegex(chosen, r"(?s)POST /charge amount=5 order=3.* charge .*done 5 insert.*done 5 post.*paid=5")
         self.assertNotRegex(chosen, "POST /order|GET|done 5 get")
-        self.assertIn("refuse connection on port 8000", self.screen(6))
+        self.assertRegex(self.screen(6, "120x35"), "(?s)latency n2 > n3 50ms.*refuse connection on port 8000")
 
     def check_types(self):
         def calls(text):

@@ -280,7 +280,9 @@ static void add_command(struct reader *r, const struct event *e)
 	if (!command.s)
 		return;
 	struct slice word = line_take_word(&rest);
-	bool links = slice_is(word, "cut") || slice_is(word, "heal") || named_partition_exists(word);
+	int kind = fault_kind_find(word);
+	bool lasts = kind != FAULT_NONE && (fault_info(kind)->flags & (FAULT_LASTS | FAULT_REPAIR)) == FAULT_LASTS;
+	bool links = lasts || kind == FAULT_HEAL || named_partition_exists(word);
 	add(r->x, e, links ? EXCERPT_LINKS : EXCERPT_COMMAND, links ? command : SLICE(""));
 }
 
