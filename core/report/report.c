@@ -13,6 +13,7 @@
 #include "no_verdict.h"
 #include "node_start.h"
 #include "out_of_memory.h"
+#include "server_lab.h"
 #include "text.h"
 #include "time_units.h"
 
@@ -254,7 +255,7 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 		fprintf(f, "%zu of %zu seed%s", t->passed, t->n, t->n == 1 ? "" : "s");
 	else if (catalogue_is_optional(l->lab, t->test->part))
 		fputs("optional", f);
-	else if (!l->own_command)
+	else if (!l->own_command && !lab_has_servers(l->lab))
 		print_points(f, test_report_passed(t) ? course_test_points(l->lab, t->test) : 0);
 	if (t->done)
 		fprintf(f, "  %s%.2f s%s", s->dim, ns_to_seconds(t->real_ns), s->off);
@@ -346,16 +347,18 @@ void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 	}
 	bool none_failed = passed + skipped == l->n;
 	const char *unless_failed = skipped ? s->yellow : s->green;
-	fprintf(f, "%s%s%s%zu of %zu tests passed, ", none_failed || l->verbose ? "\n" : "", s->bold,
+	fprintf(f, "%s%s%s%zu of %zu tests passed", none_failed || l->verbose ? "\n" : "", s->bold,
 		none_failed ? unless_failed : s->red, passed, l->n);
 	if (skipped)
-		fprintf(f, "%zu skipped, ", skipped);
+		fprintf(f, ", %zu skipped", skipped);
 	if (undecided)
-		fprintf(f, "%zu without a verdict, ", undecided);
+		fprintf(f, ", %zu without a verdict", undecided);
 	const struct assignment *a = course_next_assignment(l->lab, NULL);
 	bool may_be_capped = a && a->safety_cap < NO_SAFETY_CAP && points > 0 && report_violation(l);
-	fprintf(f, "%s of %s points%s%s  %s%.2f s%s%s\n", points_text(points).s, points_text(all).s,
-		may_be_capped ? " before the cap" : "", s->off, s->dim, ns_to_seconds(l->real_ns),
+	if (!lab_has_servers(l->lab))
+		fprintf(f, ", %s of %s points%s", points_text(points).s, points_text(all).s,
+			may_be_capped ? " before the cap" : "");
+	fprintf(f, "%s  %s%.2f s%s%s\n", s->off, s->dim, ns_to_seconds(l->real_ns),
 		none_failed || l->verbose ? "" : "  (-v prints every detail)", s->off);
 	report_skips(f, s, l);
 	const struct test_report *t = report_violation(l);

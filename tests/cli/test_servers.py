@@ -227,6 +227,7 @@ def on_add(request):
         self.assertIn("apt-get install absent", self.attempt(status=3, head=HEAD + "\nneeds: dlab-absent from absent"))
         self.assertIn("--fabric sim or docker", self.attempt("--fabric", "proc", status=3))
         self.assertNotRegex(self.dlab("list"), r"\bmine\b")
+        self.assertNotIn("points", self.dlab("list", "mine"))
         self.assertIn("no node for you to write", self.dlab("solution", "mine", status=2))
         for head, error in (("server: x", ":3: to test a server"), (HEAD + "\nneeds: x from a;b", ":5: expected a"),
                             ("server: x\nclient: python3 c.py", ":4: expected a Python file")):

@@ -286,7 +286,7 @@ static void print_test_line(struct view *v, const struct lab *lab, const struct 
 	const char *colour = passed ? s->green : tried ? s->red : s->dim;
 	int pad = strcmp(mark, "FAILED") == 0 || strcmp(s->fail, "FAILED") == 0 ? 6 - (int)strlen(mark) : 0;
 	printf("  %s%s%s%*s  %-*s %*s  %-10s  %s", colour, mark, s->off, pad, "", wide, t->id, course_followed() ? 5 : 3,
-		points_text(course_test_points(lab, t)).s, test_kind_name(t->kind), t->title);
+		lab_has_servers(lab) ? "" : points_text(course_test_points(lab, t)).s, test_kind_name(t->kind), t->title);
 	if (!tried)
 		printf("\n");
 	else if (row.violated && strcmp(row.last_rule, row.violated) != 0)
@@ -330,8 +330,11 @@ static void print_tests(struct view *v, const struct lab *lab, const struct part
 
 static void print_part(struct view *v, const struct lab *lab, const struct part *part, int wide)
 {
-	printf("\n%s%s%s: %s (%s of %s points)\n", v->style.bold, part->id, v->style.off, part->title,
-		points_text(shown_points(v, lab, part, true)).s, points_text(shown_points(v, lab, part, false)).s);
+	printf("\n%s%s%s: %s", v->style.bold, part->id, v->style.off, part->title);
+	if (!lab_has_servers(lab))
+		printf(" (%s of %s points)", points_text(shown_points(v, lab, part, true)).s,
+			points_text(shown_points(v, lab, part, false)).s);
+	putchar('\n');
 	print_tests(v, lab, part, wide);
 }
 
@@ -379,7 +382,7 @@ static void print_lab(struct view *v, const struct lab *lab, struct err *e)
 		print_tests(v, lab, part, wide);
 	}
 	putchar('\n');
-	if (!course_followed())
+	if (!course_followed() && !lab_has_servers(lab))
 		printf("%u of %u points. ", earned(v, lab, e), catalogue_points(lab));
 	printf("`dlab guide %s` explains the lab, `dlab hint %s TEST` helps with a test.\n", lab->id, lab->id);
 	unsigned by_tests = part_points(v, lab, NULL, true);

@@ -645,7 +645,7 @@ static void print_last_lines(struct plan *p)
 
 static void print_remarks(const struct plan *p)
 {
-	if (p->mode == TEST_ALL)
+	if (p->mode == TEST_ALL && !lab_has_servers(p->lab))
 		explain_uncounted(p);
 	if (!report_violation(&p->report) && !p->options->brief)
 		violation_remind(p->progress, p->lab);
