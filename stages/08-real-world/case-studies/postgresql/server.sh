@@ -2,10 +2,12 @@
 # Starts the newest installed PostgreSQL: the primary on n1, and a streaming replica on any other node.
 set -e
 
-# PostgreSQL refuses to run as root. In a new user namespace, root and its files appear as the user nobody.
-if [ "$(id -u)" = 0 ]; then
-	unshare --user true && exec unshare --user sh "$0"
-	echo "PostgreSQL refuses to run as root, and user namespaces are not allowed here: run dlab as another user"
+# PostgreSQL refuses to run as root, or without an entry in /etc/passwd. In a new user namespace, any user and their
+# files appear as the user nobody.
+if [ "$1" != unshared ] && { [ "$(id -u)" = 0 ] || ! id -un >/dev/null 2>&1; }; then
+	unshare --user true && exec unshare --user sh "$0" unshared
+	echo "PostgreSQL refuses to run as root or as a user without a name, and user namespaces are not allowed here:" \
+		"run dlab as another user"
 	exit 1
 fi
 

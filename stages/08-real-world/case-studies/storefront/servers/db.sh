@@ -2,12 +2,14 @@
 # Starts the newest installed PostgreSQL, with the exercise's schema.
 set -e
 
-# PostgreSQL refuses to run as root. In a new user namespace, root and its files appear as the user nobody.
+# PostgreSQL refuses to run as root, or without an entry in /etc/passwd. In a new user namespace, any user and their
+# files appear as the user nobody.
 # The schema is opened first, because the namespace may not be allowed to read another user's folder.
 [ "$1" = unshared ] || exec <"${DLAB_EXERCISE:?}/schema.sql"
-if [ "$(id -u)" = 0 ]; then
+if [ "$1" != unshared ] && { [ "$(id -u)" = 0 ] || ! id -un >/dev/null 2>&1; }; then
 	unshare --user true && exec unshare --user sh -c "$(cat "$0")" db.sh unshared
-	echo "PostgreSQL refuses to run as root, and user namespaces are not allowed here: run dlab as another user"
+	echo "PostgreSQL refuses to run as root or as a user without a name, and user namespaces are not allowed here:" \
+		"run dlab as another user"
 	exit 1
 fi
 
