@@ -12,6 +12,7 @@ from harness import ROOT, Case, main, soak_only
 
 SHOP = FOLDER / "storefront"
 NAIVE, SOLUTION = SHOP / "services", SHOP / "solution/python"
+WITHOUT_QUEUE = ROOT / "tests/cli/storefront_without_queue"  # a second correct design, except for plumbing.py
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(SHOP), str(ROOT / "core/sdk/grader")]
 grader = importlib.import_module("grader")
@@ -113,6 +114,15 @@ RETRY_IN_MEMORY = """\
         __import__("plumbing").background(retry)
 """
 NOT_PUBLISHED = '        print(f"could not publish order {order}")\n'
+OWED = '"SELECT order_id FROM charges EXCEPT SELECT order_id FROM mailed"'
+MARK_ALL = '"INSERT INTO mailed SELECT order_id FROM charges ON CONFLICT DO NOTHING RETURNING order_id"'
+ABOVE_HIGHEST = '"SELECT order_id FROM charges WHERE order_id > (SELECT coalesce(max(order_id), 0) FROM mailed)"'
+MARK_ONE = """\
+    with transaction() as execute:
+        is_new = execute("UPDATE orders SET mailed = true WHERE id = %s AND NOT mailed RETURNING id", order)
+    if is_new:
+        send_mail(order)
+"""
 
 
 @soak_only
@@ -121,14 +131,15 @@ class Designs(Case):
         if missing := missing_packages("storefront"):
             self.skipTest(f"apt-get install {' '.join(missing)}")
         folder = shutil.copytree(base, self.folder / "mine")
+        shutil.copy(NAIVE / "plumbing.py", folder)
         for name, old, new in edits:
             text = (folder / name).read_text()
             self.assertIn(old, text)
             (folder / name).write_text(text.replace(old, new))
         return self.says(f"test storefront -t {test} --seed 1 -j 1 --no-shrink -- mine", status=status)
 
-    def passes(self, test, *edits):
-        self.verdict(test, *edits, status=0)
+    def passes(self, test, *edits, **options):
+        self.verdict(test, *edits, status=0, **options)
 
     def fails(self, test, words, *edits, **options):
         self.assertIn(words, self.verdict(test, *edits, **options))
@@ -152,6 +163,12 @@ class Designs(Case):
 
     def test_right_in_a_storm(self):
         self.passes("storm", *LOOKUP_EDITS, *POLLING_EDITS, EXPIRY_EDIT)
+
+    def test_right_without_the_queue(self):
+        for test in (*grader.PLANS, "storm"):
+            with self.subTest(test):
+                shutil.rmtree(self.folder / "mine", ignore_errors=True)
+                self.passes(test, base=WITHOUT_QUEUE)
 
     def test_wrong_lookup_without_a_lock(self):
         self.fails("double-charge", "charged at most once", *LOOKUP_EDITS, ("pay.py", "pg_advisory_xact_lock", "abs"))
@@ -185,6 +202,21 @@ class Designs(Case):
 
     def test_wrong_retry_in_memory(self):
         self.fails("lost-mail", "recorded and mailed", ("order.py", NOT_PUBLISHED, RETRY_IN_MEMORY))
+
+    def test_wrong_marks_before_mailing(self):
+        self.fails("lost-mail", "recorded and mailed", ("mail.py", OWED, MARK_ALL), base=WITHOUT_QUEUE)
+
+    def test_wrong_consumer_commits_before_mailing(self):
+        self.fails("lost-mail", "recorded and mailed", ("mail.py", "import consume", "import transaction, consume"),
+                   ("mail.py", "    send_mail(order)\n", MARK_ONE),
+                   ("schema.sql", "announced boolean", "mailed boolean DEFAULT false, announced boolean"),
+                   base=SOLUTION)
+
+    def test_wrong_consumer_without_acknowledgments(self):
+        self.fails("lost-mail", "recorded and mailed", ("plumbing.py", '"explicit"', '"none"'), base=SOLUTION)
+
+    def test_wrong_skips_lower_order_numbers(self):
+        self.fails("calm", "order numbers increase", ("mail.py", OWED, ABOVE_HIGHEST), base=WITHOUT_QUEUE)
 
     def test_wrong_error_without_the_queue(self):
         self.fails("lost-mail", "does not need the queue", ("order.py", NOT_PUBLISHED, "        raise\n"))

@@ -15,7 +15,7 @@ PRICE: Body = {"type": "price"}
 # These follow the fault schedules in lab.txt.
 FIRST_FAULT_MS, SERVICES_BACK_MS = 1000, 5000
 SLOW_DB_MS, SLOW_DB_UNTIL_MS, CACHE_CUT_MS = 50, 2000, 3000
-QUEUE_DOWN_BUYS_UNTIL_MS, QUEUE_BACK_MS = 2000, 4000
+QUEUE_DOWN_BUYS_UNTIL_MS, QUEUE_BACK_MS, MAIL_CRASHES_UNTIL_MS = 2000, 4000, 24_100
 PAY_PAUSED_UNTIL_MS = 3000
 
 
@@ -92,7 +92,7 @@ class Books:
                             + ("once" if sent == 1 else f"{sent} times"), self.evidence(order),
                             "how can pay tell a retry from a new payment? See the lab exactly-once")
 
-    def check_mailed(self) -> None:
+    def check_mailed(self, hint: str = "what remembers this mail until it has been sent? See the lab saga") -> None:
         for order in sorted({*self.final.reply["due"], *(order for order, _ in self.confirmed)}):
             if order not in self.final.reply["orders"]:
                 raise Violation("every charged order is recorded and mailed", f"order {order} in the table orders",
@@ -101,8 +101,8 @@ class Books:
                                 kind="liveness")
             if order not in self.final.reply["mails"]:
                 raise Violation("every charged order is recorded and mailed", f"a mail for order {order}",
-                                "it was charged and recorded, but has no mail", self.evidence(order),
-                                "what remembers that this mail is still owed? See the lab saga", kind="liveness")
+                                "it was charged and recorded, but has no mail", self.evidence(order), hint,
+                                kind="liveness")
 
     def quotes(self) -> list[Quote]:
         pages = [Quote(op.reply["price"], op, op) for op in self.history if "price" in op.reply]
@@ -163,10 +163,18 @@ class Storm:
 
 
 class Calm(Storm):
+    """The order numbers decrease, so the highest one says nothing about which orders are finished."""
+
+    def first(self, draw: Draw) -> Body:
+        request = super().first(draw)
+        return buy(1000 - draw.number) if request["type"] == "buy" else request
+
     def check(self, books: Books) -> None:
         need_service([op for op in books.history if not op.final])
-        super().check(books)
+        books.check_honest()
+        books.check_charged_once()
         books.check_prices()
+        books.check_mailed("no fault occurred. Does anything assume that order numbers increase?")
 
 
 class Directed(Storm):
@@ -249,7 +257,9 @@ class StalePrice(Directed):
 
 
 class LostMail(Directed):
-    """The purchases end before the services crash, and one more follows when the queue is back."""
+    """The purchases end before the services crash, and one more follows when the queue is back.
+
+    The last purchase keeps the test running until mail has crashed for the last time."""
 
     def first(self, draw: Draw) -> Body:
         return buy(draw.unique)
@@ -257,7 +267,10 @@ class LostMail(Directed):
     def after(self, op: Operation) -> FollowUp | None:
         if self.ms(op) < QUEUE_DOWN_BUYS_UNTIL_MS - ANSWER_MS:
             return FollowUp(self.new_purchase(), self.rng.randrange(100, 400))
-        return self.at(QUEUE_BACK_MS + 1000, self.new_purchase(), op) if self.ms(op) < QUEUE_BACK_MS else None
+        if self.ms(op) < QUEUE_BACK_MS:
+            return self.at(QUEUE_BACK_MS + 1000, self.new_purchase(), op)
+        is_last = self.ms(op) > MAIL_CRASHES_UNTIL_MS - ANSWER_MS
+        return None if is_last else self.at(MAIL_CRASHES_UNTIL_MS, self.new_purchase(), op)
 
     def check(self, books: Books) -> None:
         need_service(self.between(0, FIRST_FAULT_MS - ANSWER_MS, books))
