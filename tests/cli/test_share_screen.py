@@ -174,7 +174,7 @@ class ChosenAddress(DashboardTest):
             self.press("Enter", ":kill n3\r")
             self.wait("n3 .*down")
             self.press("u")
-            self.wait("Undone")
+            self.wait("(?s)Undone.*J address")  # the new run says a moment later that it is shared
             self.assertIn("feeds", run("curl", "-gsm", "60", "--noproxy", "*", url + "page/state").stdout)
             self.press("J")
             self.assertEqual(self.address(), url)
