@@ -1,5 +1,6 @@
 #include "archive_writer.h"
 
+#include <fnmatch.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -70,6 +71,11 @@ int archive_add_file(struct archive_writer *w, const char *name, const char *pat
 	return rc;
 }
 
+static bool is_left_out(const char *path)
+{
+	return path_through(path, "__pycache__") || fnmatch("*/case-studies/*/solution/*", path, 0) == 0;
+}
+
 int archive_add_tree(struct archive_writer *w, const char *name, const char *path, struct err *e)
 {
 	struct arena *a = &w->arena;
@@ -77,7 +83,7 @@ int archive_add_tree(struct archive_writer *w, const char *name, const char *pat
 		return file_exists(path) ? archive_add_file(w, name, path, e) : 0;
 	struct file_list files = file_list_tree(a, path);
 	for (size_t i = 0; i < files.n; i++)
-		if (!path_through(files.path[i], "__pycache__") &&
+		if (!is_left_out(files.path[i]) &&
 		    archive_add_file(w, path_join(a, name, files.path[i]), path_join(a, path, files.path[i]), e) != 0)
 			return -1;
 	return 0;

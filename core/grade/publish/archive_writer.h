@@ -1,4 +1,5 @@
-/* archive_writer.h - writes a zip or a compressed tar archive. Links and __pycache__ folders are left out. */
+/* archive_writer.h - writes a zip or a compressed tar archive. Links, __pycache__ folders and the solutions of
+ * case studies are left out. */
 #ifndef DLAB_ARCHIVE_WRITER_H
 #define DLAB_ARCHIVE_WRITER_H
 
