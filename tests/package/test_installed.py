@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The Debian package runs a lab, a demo and a grading. apt installs it in a bare Debian container, which has
+"""The Debian package runs a lab, a quiz, demos and a grading. apt installs it in a bare Debian container, which has
 neither the checkout nor a compiler, and an ordinary user runs it."""
 import re
 import shutil
@@ -20,6 +20,12 @@ RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq 
 USER learner
 WORKDIR /home/learner
 """
+SHOP_IMAGE = "dlab-test-installed-shop:1"
+WITH_PACKAGES = f"""FROM {IMAGE}
+USER root
+RUN DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends {{}}
+USER learner
+"""
 SOLUTION = "/usr/share/dlab/solutions/echo/python/echo.py"
 
 
@@ -31,8 +37,8 @@ def build_image(context):
     run("docker", "build", "--force-rm", "--network", "host", "-t", IMAGE, context)
 
 
-def shell(script, *options, status=0):
-    return run("docker", "run", "--rm", "--init", "--network", "none", *options, IMAGE, "sh", "-ec", script,
+def shell(script, *options, status=0, image=IMAGE):
+    return run("docker", "run", "--rm", "--init", "--network", "none", *options, image, "sh", "-ec", script,
                status=status)
 
 
@@ -59,6 +65,24 @@ class Installed(unittest.TestCase):
         output = shell("dlab demo split-brain --plain")
         self.assertIn("The end.", output)
         self.assertNotIn("recording", output)
+
+    def test_a_quiz_asks_about_the_learners_node(self):
+        solution = SOLUTION.replace("echo", "exactly-once")
+        output = shell(f"dlab new lab; cd lab; cp {solution} exactly-once; dlab quiz exactly-once")
+        self.assertRegex(output, r"Question 1 of \d\s+exactly-once/exactly-once.py, line \d+")
+
+    def test_the_shop_is_a_recording_until_its_packages_are_installed(self):
+        self.assertRegex(shell("dlab demo storefront --plain 2>&1"), r"(?s)recording.*The end\.")
+        advice = shell("dlab test storefront -t calm", status=3)
+        packages = re.search(r"apt-get install ([\w -]+)", " ".join(advice.split()))[1]
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "Dockerfile").write_text(WITH_PACKAGES.format(packages))
+            run("docker", "build", "--force-rm", "--network", "host", "-t", SHOP_IMAGE, folder)
+        self.addCleanup(run, "docker", "rmi", SHOP_IMAGE)
+        self.assertNotIn("recording", shell("dlab demo storefront --check", image=SHOP_IMAGE))
+        output = shell("dlab new lab; cd lab; dlab next storefront; dlab test storefront -t double-charge --no-shrink",
+                       status=1, image=SHOP_IMAGE)
+        self.assertIn("charged", output)
 
     def test_a_class_is_graded_in_the_sandbox(self):
         output = shell(f"dlab new class/solved; dlab new class/starter; cp {SOLUTION} class/solved/echo; "
