@@ -1,4 +1,4 @@
-"""The payment service. A repeated payment changes nothing, and gets the same reply as the first."""
+"""The payment service. It charges each order once, and answers a repeated request with the original charge."""
 from plumbing import Body, serve, sql
 
 
