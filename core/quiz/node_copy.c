@@ -61,6 +61,7 @@ int node_copy_open(struct node_copy *c, const struct quiz_request *request, stru
 	*c = (struct node_copy){ .request = request };
 	if (locked_folder_open(&c->folder, parent && *parent ? parent : "/tmp", e) != 0)
 		return -1;
+	locked_folder_remove_on_exit(&c->folder);
 	char *real = realpath(c->folder.path, NULL);
 	c->cwd = xasprintf("%s/workspace", real ? real : c->folder.path);
 	free(real);
