@@ -17,6 +17,7 @@
 
 enum { CODE_ROWS = 40, SHEET_BYTES_MAX = 1 << 22 };
 
+#define SECTION_FILE "section"
 #define SHEET_MARK "<!-- dlab grade --interview replaces this file -->\n"
 
 /* One assignment of one submission. */
@@ -88,16 +89,37 @@ static int choose_tests(struct section *s, struct gradebook *book, const char *w
 		err_set(e, "the submission passed none of the lab's tests (%s)", verdict);
 }
 
+static const char *section_folder(const struct grading *g, const char *who, const struct lab *lab, struct arena *a)
+{
+	return arena_printf(a, "%s/" HIDDEN_FOLDER "/%s/" INTERVIEW_FOLDER "/%s", g->folder, who, lab->id);
+}
+
+/* Drops the old questions first, so that an interrupted search cannot leave them under the digest of other files. */
+static int begin_section(const struct grading *g, struct gradebook *book, const char *who, const struct lab *lab,
+	struct arena *a, struct err *e)
+{
+	const char *folder = section_folder(g, who, lab, a), *digest = gradebook_digest(book, who, lab->id, a, e);
+	if (!digest || shared_folder_make_private(path_join(a, g->folder, HIDDEN_FOLDER), e) != 0 ||
+	    folder_make(folder, e) != 0)
+		return -1;
+	const char *path = path_join(a, folder, INTERVIEW_DIGEST), *section = path_join(a, folder, SECTION_FILE);
+	struct buf before = BUF_EMPTY;
+	bool is_same = file_read(path, SHEET_BYTES_MAX, &before, e) == 0 && strcmp(buf_cstr(&before), digest) == 0;
+	buf_done(&before);
+	if (!is_same && file_exists(section) && tree_remove(section, e) != 0)
+		return -1;
+	return file_replace(path, slice_of(digest), e);
+}
+
 static int write_section(const struct grading *g, struct gradebook *book, const struct submission *work,
 	const struct lab *lab, struct arena *a, struct err *e)
 {
-	struct section s = { .grading = g, .lab = *lab,
-		.folder = arena_printf(a, "%s/" HIDDEN_FOLDER "/%s/" INTERVIEW_FOLDER "/%s", g->folder, work->who, lab->id) };
+	struct section s = { .grading = g, .lab = *lab, .folder = section_folder(g, work->who, lab, a) };
 	struct err why = { "the sandbox is unavailable, and the search cannot run in Docker" };
 	struct buf line = BUF_EMPTY;
 	char date[32];
-	strftime(date, sizeof date, "%F %R", localtime(&(time_t){ time(NULL) }));
-	grade_html(&s.html, "<h2>%s</h2>\n<p class=\"about\">For the work that was graded on %s.</p>\n", lab->id, date);
+	strftime(date, sizeof date, "%F %R UTC", gmtime(&(time_t){ time(NULL) }));
+	grade_html(&s.html, "<h2>%s</h2>\n<p class=\"about\">Written on %s.</p>\n", lab->id, date);
 	if (g->box != BOX_DOCKER && choose_tests(&s, book, work->who, a, &why) == 0)
 		grade_visit_workspace(g, lab, work, find_questions, &s, &why);
 	const char *outcome = !s.questions ? arena_printf(a, "no questions, because %s", why.text) :
@@ -106,7 +128,7 @@ static int write_section(const struct grading *g, struct gradebook *book, const 
 		grade_html(&s.html, "<p>There are %s.</p>\n", outcome);
 	text_add(&line, slice_of(arena_printf(a, "%s, %s: %s", work->who, lab->id, outcome)), SIZE_MAX, false);
 	printf("  %s\n", buf_cstr(&line));
-	const char *path = path_join(a, s.folder, "section");
+	const char *path = path_join(a, s.folder, SECTION_FILE);
 	int rc = folder_make(s.folder, e) == 0 ? file_replace(path, buf_as_slice(&s.html), e) : -1;
 	buf_done(&line);
 	buf_done(&s.html);
@@ -126,8 +148,9 @@ static int write_sheet(const char *out, const char *who, const json_t *identity,
 	grade_html_begin(&b, encoding_name(a, *names ? names : who), "Interview sheet, for staff only", NULL);
 	struct file_list labs = file_list_entries(a, sections);
 	for (size_t i = 0; i < labs.n; i++)
-		file_read(arena_printf(a, "%s/%s/section", sections, labs.path[i]), SHEET_BYTES_MAX, &b, e);
-	buf_str(&b, labs.n ? "" : "<p>The search for questions has not finished. Run the same command again.</p>\n");
+		if (file_read(arena_printf(a, "%s/%s/" SECTION_FILE, sections, labs.path[i]), SHEET_BYTES_MAX, &b, e) != 0)
+			grade_html(&b, "<h2>%s</h2>\n<p>The search for questions has not finished. "
+				"Run the same command again.</p>\n", labs.path[i]);
 	buf_str(&b, "<p>The answers show understanding. They do not prove who wrote the code.</p>\n" SHEET_MARK
 		"</body>\n</html>\n");
 	int rc = !is_ours ? err_set(e, "dlab did not write %s, so it keeps that file and writes no sheet", path) :
@@ -153,12 +176,16 @@ static int interview_submission(const struct grading *g, struct gradebook *book,
 	return rc;
 }
 
-void interview_prepare(const struct class *c, const struct grading *g)
+void interview_prepare(const struct class *c, const struct grading *g, struct gradebook *book)
 {
 	struct arena a;
+	struct err ignored; /* the search writes to the same folders, and reports it */
 	arena_init(&a);
-	for (const struct handed_in *x = c->one; x < c->one + c->n; x++)
-		write_sheet(g->folder, x->work.who, json_get(c->identities, x->work.who), &a, &(struct err){ "" });
+	for (const struct handed_in *x = c->one; x < c->one + c->n; x++) {
+		for (const struct lab *const *lab = g->labs; *lab; lab++)
+			begin_section(g, book, x->work.who, *lab, &a, &ignored);
+		write_sheet(g->folder, x->work.who, json_get(c->identities, x->work.who), &a, &ignored);
+	}
 	arena_done(&a);
 }
 

@@ -7,8 +7,9 @@
 
 #include "grader.h"
 
-/* Gives each submission a sheet without questions if it has none, so that the class page can link to it. */
-void interview_prepare(const struct class *, const struct grading *);
+/* Gives each submission a sheet, and records which files its sections are about, so that the class page can link to it
+ * before the search. */
+void interview_prepare(const struct class *, const struct grading *, struct gradebook *);
 /* After class_grade. Prints a line for each submission and assignment, which also reports any error. */
 void interview_class(struct class *, const struct grading *, int64_t jobs);
 

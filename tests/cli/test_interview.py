@@ -2,11 +2,15 @@
 """`dlab grade --interview` writes sheets for the instructor alone, and changes nothing else."""
 import html
 import json
+import os
 import re
 import shlex
+import signal
+import subprocess
 
-from harness import ROOT, dlab, main
-from term_fixtures import BROKEN, UNREADABLE, TermTest, export
+from harness import DLAB, ROOT, dlab, main
+from term_fixtures import BROKEN, GOOD, UNREADABLE, TermTest, course, export
+from waiting import eventually
 
 NODE = '''import contextlib, dlab
 with contextlib.suppress(OSError):
@@ -88,6 +92,43 @@ class Interviews(TermTest):
 
         self.dlab("--remove", "a@example.org", "--yes", status=(0, 3))
         self.assertEqual(self.files_with("Ann&lt;", "a@example.org", folder="grades/hidden"), [])
+
+    def links(self):
+        return re.findall(r">(interview sheet[^<]*)</a>", self.output("index.html"))
+
+    def test_the_link_says_if_the_sheet_is_about_another_attempt(self):
+        self.put({**course(), "first": export("one", ("a", -2, BROKEN)), "second": export("one", ("a", -1, GOOD))})
+        options = "--course", "course", "--labs", "one"
+        self.dlab("first", *options, "--interview")
+        self.assertEqual(self.links(), ["interview sheet"])
+        undo = re.search(r"--undo (\d+)", self.dlab("second", *options))[1]
+        self.assertEqual(self.links(), ["interview sheet about a different attempt"])
+        self.dlab("--undo", undo)
+        self.assertEqual(self.links(), ["interview sheet"])
+        self.dlab("second", *options, "--interview")
+        self.assertEqual(self.links(), ["interview sheet"])
+        self.assertNotIn("no build", "".join(self.sheets().values()))
+
+    def test_ctrl_c_leaves_neither_a_copy_of_the_code_nor_old_questions(self):
+        temporary = self.folder / "temporary"
+        temporary.mkdir()
+        self.put({**COURSE, "class/a": {**self.submission(), "ids.py": "raise SystemExit"}})
+        self.dlab(*GRADE, "--interview")
+        self.assertIn("passed none", self.sheets()["a"])
+        self.put({"class/a": self.submission()})
+        grade = subprocess.Popen([DLAB, "grade", *GRADE, "--interview", "-j", "1", "-n", "1"], cwd=self.folder,
+                                 env={**self.env, "TMPDIR": str(temporary)}, start_new_session=True,
+                                 stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.addCleanup(grade.kill)
+
+        def copies():
+            return [name for name in os.listdir(temporary) if (temporary / name / "workspace/ids.py").exists()]
+        eventually(copies)
+        os.killpg(grade.pid, signal.SIGINT)
+        grade.wait()
+        eventually(lambda: not copies())
+        self.assertIn("has not finished", self.sheets()["a"])
+        self.assertNotIn("passed none", self.sheets()["a"])
 
     def test_it_needs_the_submissions(self):
         self.put({**COURSE, "class/a": self.submission()})

@@ -915,7 +915,7 @@ static int grade_into(struct grade_session *s, const char *folder)
 	int rc = open_gradebook(s, &e) != 0 || grade_check_class_list(s, &e) != 0 ? -1 : update_gradebook(s, &e);
 	bool interviews = rc == 0 && o->interview && !o->dry_run;
 	if (interviews)
-		interview_prepare(&s->class, &s->grading);
+		interview_prepare(&s->class, &s->grading, s->book);
 	if (rc == 0)
 		rc = finish(s, &e);
 	gradebook_close(s->book);

@@ -15,7 +15,7 @@
 #include "semester_scores.h"
 #include "student_pages.h"
 
-enum { BINS = 10, TESTS_SHOWN = 10, NAMES_SHOWN = 5 };
+enum { BINS = 10, TESTS_SHOWN = 10, NAMES_SHOWN = 5, DIGEST_BYTES_MAX = 4096 };
 
 #define LINK "<a href=\"students/%u/index.html\">%s</a>"
 #define BAR "<td><div class=\"bar\" style=\"width:%d%\"></div></td></tr>\n"
@@ -271,6 +271,21 @@ static void add_hidden_link(struct buf *b, const char *folder, const char *who, 
 	free(hidden);
 }
 
+/* After a resubmission or an undo, the sheet may be about code that does not count. Only a digest's first part depends
+ * on the student's files. */
+static void add_interview_link(struct buf *b, struct view *v, const char *folder, const struct attempt *counted)
+{
+	const char *digest = json_text(counted->entry, "digest"), *path = arena_printf(&v->arena,
+		"%s/" HIDDEN_FOLDER "/%s/" INTERVIEW_FOLDER "/%s/" INTERVIEW_DIGEST, folder, counted->who, v->lab->name);
+	struct buf asked = BUF_EMPTY;
+	if (file_read(path, DIGEST_BYTES_MAX, &asked, &(struct err){ "" }) == 0) {
+		bool is_same = strncmp(buf_cstr(&asked), digest, strcspn(digest, "+")) == 0;
+		add_hidden_link(b, folder, counted->who, INTERVIEW_SHEET,
+			is_same ? "interview sheet" : "interview sheet about a different attempt");
+	}
+	buf_done(&asked);
+}
+
 static void add_name_cell(struct buf *b, const struct student_result *s, struct arena *a)
 {
 	grade_html(b, "<td>" LINK, s->who, encoding_name(a, s->who));
@@ -312,7 +327,7 @@ static void add_score_row(struct buf *b, struct view *v, const struct lab_row *r
 	if (row->work->counted && has_hidden_tests(v->lab->assignment))
 		add_hidden_link(b, folder, s->who, "index.html", "failures of hidden tests");
 	if (row->work->counted)
-		add_hidden_link(b, folder, row->work->counted->who, INTERVIEW_SHEET, "interview sheet");
+		add_interview_link(b, v, folder, row->work->counted);
 	for (size_t i = 0; i < repairs.n; i++)
 		grade_html(b, "<div>%s</div>", repairs.path[i]);
 	buf_str(b, "</td></tr>\n");

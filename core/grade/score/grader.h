@@ -9,6 +9,7 @@
 /* In a submission's folder below HIDDEN_FOLDER (interview.h). */
 #define INTERVIEW_SHEET "interview.html"
 #define INTERVIEW_FOLDER "interview"
+#define INTERVIEW_DIGEST "digest" /* in INTERVIEW_FOLDER/ASSIGNMENT: of the files that the questions are about */
 
 /* What stands between a submission and this machine. */
 enum grade_box {
