@@ -9,7 +9,7 @@
 #include "scenario_syntax.h"
 #include "timestamp.h"
 
-enum { YEAR_MIN = 2000, YEAR_MAX = 2200, DURATION_MAX_S = 366 * DAY_S, ZONE_MAX = 64 };
+enum { YEAR_MIN = 2000, YEAR_MAX = 2200, DURATION_MAX_S = 366 * DAY_S, ZONE_MAX = 64, LOOKUPS_KEPT = 251 };
 
 #define ZONE_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_+-/"
 
@@ -43,9 +43,16 @@ int course_zone_check(const char *zone, struct err *e)
 	return err_set(e, "there is no time zone \"%s\"; names are case-sensitive, as in America/New_York", zone);
 }
 
-/* The C library converts only in the zone that TZ names. `name` may be NULL. */
-static int zone_offset(const char *zone, int64_t at_s, char *name, size_t name_size)
+struct zone_lookup {
+	char zone[ZONE_MAX + 1], name[16];
+	int64_t at_s;
+	int offset_s;
+};
+
+/* The C library converts only in the zone that TZ names. */
+static struct zone_lookup look_up(const char *zone, int64_t at_s)
 {
+	struct zone_lookup found = { .at_s = at_s };
 	const char *old = getenv("TZ");
 	char *saved = old ? xstrdup(old) : NULL, *setting = xasprintf(":%s", zone);
 	time_t at = (time_t)at_s;
@@ -53,8 +60,9 @@ static int zone_offset(const char *zone, int64_t at_s, char *name, size_t name_s
 	setenv("TZ", strcmp(zone, "UTC") == 0 ? "UTC0" : setting, 1);
 	tzset();
 	localtime_r(&at, &tm);
-	if (name)
-		snprintf(name, name_size, "%s", tm.tm_zone ? tm.tm_zone : "");
+	found.offset_s = (int)tm.tm_gmtoff;
+	snprintf(found.name, sizeof found.name, "%s", tm.tm_zone ? tm.tm_zone : "");
+	snprintf(found.zone, sizeof found.zone, "%s", zone);
 	if (saved)
 		setenv("TZ", saved, 1);
 	else
@@ -62,7 +70,20 @@ static int zone_offset(const char *zone, int64_t at_s, char *name, size_t name_s
 	tzset();
 	free(saved);
 	free(setting);
-	return (int)tm.tm_gmtoff;
+	return found;
+}
+
+/* Each lookup reads the zone files again, and a class's students share their deadlines, so the results are cached.
+ * `name` may be NULL. */
+static int zone_offset(const char *zone, int64_t at_s, char *name, size_t name_size)
+{
+	static struct zone_lookup cache[LOOKUPS_KEPT];
+	struct zone_lookup *kept = &cache[(uint64_t)at_s % LOOKUPS_KEPT];
+	if (kept->at_s != at_s || strcmp(kept->zone, zone) != 0)
+		*kept = look_up(zone, at_s);
+	if (name)
+		snprintf(name, name_size, "%s", kept->name);
+	return kept->offset_s;
 }
 
 /* A clock reading (counted as if it were UTC) under the offsets of the day before and the day after. */
