@@ -93,15 +93,20 @@ static json_t *meaning_of(struct semester *t, size_t lab, const char *name, cons
 	return team ? team : other;
 }
 
-json_t *semester_find_students(struct semester *t, size_t lab, json_t *names)
+static json_t *meanings_of(struct semester *t, size_t lab, json_t *names, const json_t *submissions)
 {
-	const json_t *students = among_students(t, names), *submissions = among_submissions(t, lab, names);
+	const json_t *students = among_students(t, names);
 	json_t *found = semester_own(t, json_object()), *value;
 	const char *name;
 	json_object_foreach(names, name, value)
 		json_object_set_new_nocheck(found, name,
 			meaning_of(t, lab, name, json_get(students, name), json_get(submissions, name)));
 	return found;
+}
+
+json_t *semester_find_students(struct semester *t, size_t lab, json_t *names)
+{
+	return meanings_of(t, lab, names, among_submissions(t, lab, names));
 }
 
 static void refuse_ambiguous(struct semester *t, const char *name, struct err *e)
@@ -151,7 +156,7 @@ json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *nam
 {
 	const json_t *before = semester_own(t, ledger_facts(&t->ledger, "name", e));
 	const json_t *submissions = among_submissions(t, lab, names);
-	json_t *found = semester_find_students(t, lab, names), *value;
+	json_t *found = meanings_of(t, lab, names, submissions), *value;
 	const char *name;
 	int rc = before ? 0 : -1;
 	json_object_foreach(names, name, value) {
