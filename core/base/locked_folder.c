@@ -9,6 +9,7 @@
 
 #include "file_list.h"
 #include "files.h"
+#include "libc_compat.h"
 #include "subprocess.h"
 
 /* A symbolic link to the folder's own name, so that a copy that a user keeps under another name is not marked. */

@@ -18,11 +18,28 @@ struct redaction {
 	const char *script_key;
 };
 
+/* Jansson takes a key's length only from version 2.14 on, and Debian 11 has 2.13. */
+static json_t *get_word(const struct redaction *r, struct slice word)
+{
+	char *key = xasprintf("%.*s", (int)word.n, word.s);
+	json_t *shown = json_object_get(r->words, key);
+	free(key);
+	return shown;
+}
+
+/* Takes ownership of `shown`. */
+static void set_word(struct redaction *r, struct slice word, json_t *shown)
+{
+	char *key = xasprintf("%.*s", (int)word.n, word.s);
+	json_object_set_new_nocheck(r->words, key, shown);
+	free(key);
+}
+
 static void allow_words(struct redaction *r, const char *text)
 {
 	for (size_t n; *text; text += n ? n : 1) {
 		n = strspn(text, WORD_CHARACTERS);
-		json_object_setn_new(r->words, text, n, json_stringn(text, n));
+		set_word(r, (struct slice){ text, n }, json_stringn(text, n));
 	}
 }
 
@@ -30,7 +47,7 @@ static void allow_words(struct redaction *r, const char *text)
 static bool joins_words(const struct redaction *r, struct slice name)
 {
 	const char *joint = memrchr(name.s, '_', name.n);
-	const char *shown = json_string_value(json_object_getn(r->words, name.s, name.n));
+	const char *shown = json_string_value(get_word(r, name));
 	if (shown || !joint)
 		return shown && slice_is(name, shown);
 	size_t n = (size_t)(joint - name.s);
@@ -41,10 +58,9 @@ static bool joins_words(const struct redaction *r, struct slice name)
 /* Borrowed from r->words. The first decision stands, because a client may send a node's own string back to it. */
 static json_t *shown_string(struct redaction *r, struct slice s, bool is_public)
 {
-	if (!json_object_getn(r->words, s.s, s.n))
-		json_object_setn_new_nocheck(r->words, s.s, s.n,
-			is_public ? json_stringn_nocheck(s.s, s.n) : json_sprintf("#%zu", ++r->aliases));
-	return json_object_getn(r->words, s.s, s.n);
+	if (!get_word(r, s))
+		set_word(r, s, is_public ? json_stringn_nocheck(s.s, s.n) : json_sprintf("#%zu", ++r->aliases));
+	return get_word(r, s);
 }
 
 static json_t *redact_json(struct redaction *r, json_t *value, bool is_from_client)
