@@ -17,7 +17,7 @@ static int read_use(struct call *row, const struct lab_section *s, struct err *e
 	if (lab_section_choice(s, "effect", (const char *const[]){ "write", "read", NULL }, &reads, e) != 0 ||
 		lab_section_choice(s, "visitors", (const char *const[]){ "yes", "no", NULL }, &is_private, e) != 0)
 		return -1;
-	row->use &= CALL_FIRST | CALL_NOT_POLLED | (lab_section_get(s, "effect") ? 0 : CALL_GUESSED);
+	row->use &= CALL_FIRST | CALL_NOT_POLLED | (lab_section_get(s, "effect") ? 0U : (unsigned)CALL_GUESSED);
 	row->use |= reads ? CALL_READS : CALL_WRITES;
 	row->use |= is_private ? CALL_PRIVATE : 0;
 	return 0;

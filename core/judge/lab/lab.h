@@ -61,8 +61,8 @@ enum call_use {
 	CALL_PRIVATE = 4,     /* visitors cannot send it, as when it changes the membership or the configuration */
 	CALL_FIRST = 8,       /* of several writes or reads, the one to show first */
 	CALL_NOT_POLLED = 16, /* a read that says little about the node's state, so the page does not repeat it */
-	CALL_GUESSED = 32,    /* only its name suggests that it reads, so it accepts GET but is never repeated */
-	CALL_ONCE = 32        /* each node takes it once, so a cluster that has been set up offers no example of it */
+	CALL_ONCE = 32,       /* each node takes it once, so a cluster that has been set up offers no example of it */
+	CALL_GUESSED = 64     /* only its name suggests that it reads, so it accepts GET but is never repeated */
 };
 
 /* --- a day: how a test plays. All zero: 4 clients, 120 requests, fair weather --- */
