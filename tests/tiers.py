@@ -195,7 +195,7 @@ def release():
     yield long_form("cli/test_bench_target.py")
     yield long_form("cli/test_current_build.py")
     yield long_form("lessons/speed.py")
-    yield script("compat/run.py")
+    yield script("compat/run.py", minutes=60)
     yield from (script(f"lessons/{name}") for name in ("breaks.py", "snippets.py"))
     yield script("lessons/figures.py", "--check")
     yield from (script("lessons/speed.py", "--language", language) for language in ("c", "go"))

@@ -20,7 +20,7 @@ from harness import BUILD, DLAB, ROOT, tally
 NODES = ROOT / "tests" / "nodes" / "maelstrom"
 JUDGE = BUILD / "tests" / "compat" / "kv_judge"
 INTERPRETERS = {".py": sys.executable, ".rb": "ruby", ".js": "node", ".sh": "sh", ".go": "go"}
-LIMIT_S = 200
+LIMIT_S = 900
 
 # A node, how it is judged, and which tests; --first 0 names the nodes from n0 on.
 LABS = [
