@@ -19,6 +19,12 @@ for count, line in enumerate(sys.stdin):
     body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "id": f"{m['dest']}-{count}"}
     print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
 """
+KILLED_WRITER = """
+import os, sqlite3, sys
+db = sqlite3.connect(sys.argv[1])
+db.executescript("PRAGMA cache_size = 1; BEGIN; UPDATE meta SET value = hex(randomblob(20000))")
+os._exit(0)
+"""
 
 
 class WithoutWorkspace(Case):
@@ -198,6 +204,14 @@ class InWorkspace(Case):
             fcntl.flock(of_a_container, fcntl.LOCK_SH)
             eventually(lambda: self.dlab("replay echo/one", status=None) and not list(runs.glob("free.*")))
             self.assertTrue(os.path.exists(of_a_container.name))
+
+    def test_a_run_replaces_one_whose_diagnosis_was_killed(self):
+        self.dlab("test echo/one", status=1)
+        path = self.work / ".dlab/runs/echo.one.sim.1.db"
+        subprocess.run(["python3", "-c", KILLED_WRITER, path], check=True)
+        self.assertTrue(os.path.exists(f"{path}-journal"))
+        self.dlab("test echo/one --diagnose never", status=1)
+        self.dlab(f"replay {path} --steps")
 
 
 main()

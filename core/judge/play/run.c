@@ -218,8 +218,8 @@ static int finish_store(struct play *p, struct err *e)
 	buf_done(&explanation);
 	buf_done(&starts);
 	p->store = NULL;
-	if (rc == 0 && strcmp(p->part_path, p->spec->store_path) != 0 && rename(p->part_path, p->spec->store_path) != 0)
-		return err_errno(e, "cannot rename the run file to %s", p->spec->store_path);
+	if (rc == 0 && strcmp(p->part_path, p->spec->store_path) != 0)
+		return store_rename(p->part_path, p->spec->store_path, e);
 	return rc;
 }
 

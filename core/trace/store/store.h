@@ -106,6 +106,8 @@ void store_poke(struct store *);
 int store_finish(struct store *, const struct store_meta *, struct err *);
 /* Deletes the file and frees the store; NULL is fine. */
 void store_abandon(struct store *);
+/* Replaces the run file `to`, and deletes its journals, which SQLite would apply to the new file. */
+int store_rename(const char *from, const char *to, struct err *);
 
 /* --- reading; one thread per store_run --- */
 struct store_run;

@@ -1,5 +1,6 @@
 #include "store_meta.h"
 
+#include <signal.h>
 #include <stdlib.h>
 
 #include "store_tables.h"
@@ -32,13 +33,18 @@ int store_amend(const char *path, const struct store_pair *pairs, size_t n, uint
 		.evidence = evidence == STORE_SAME_EVIDENCE ? NULL : &evidence, .evidence_n = 1 }, e);
 }
 
+/* Signals wait, because an interrupted transaction leaves a journal that a reader cannot roll back. */
 int store_amend_verdict(const char *path, const struct store_meta *m, struct err *e)
 {
+	sigset_t all, before;
+	sigfillset(&all);
+	pthread_sigmask(SIG_BLOCK, &all, &before);
 	char *plain = store_plain_path(path);
 	sqlite3 *db = NULL;
 	bool ok = sqlite3_open_v2(plain, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK && amend(db, m);
 	int rc = ok ? 0 : err_set(e, "cannot update %s: %s", path, sqlite3_errmsg(db));
 	sqlite3_close(db);
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	free(plain);
 	return rc;
 }

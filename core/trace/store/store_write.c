@@ -226,9 +226,9 @@ static void write_tables(struct store *s)
 }
 
 /* Returns 0, or -1 and errno when one is there and stays. */
-static int delete_files(const char *path)
+static int delete_journals(const char *path)
 {
-	static const char *const ends[] = { "", "-wal", "-shm", "-journal" };
+	static const char *const ends[] = { "-wal", "-shm", "-journal" };
 	int result = 0;
 	for (size_t i = 0; i < ARRAY_LEN(ends) && result == 0; i++) {
 		char *name = xasprintf("%s%s", path, ends[i]);
@@ -237,6 +237,18 @@ static int delete_files(const char *path)
 		free(name);
 	}
 	return result;
+}
+
+static int delete_files(const char *path)
+{
+	return unlink(path) != 0 && errno != ENOENT ? -1 : delete_journals(path);
+}
+
+int store_rename(const char *from, const char *to, struct err *e)
+{
+	if (delete_journals(to) != 0 || rename(from, to) != 0)
+		return err_errno(e, "cannot rename the run file to %s", to);
+	return 0;
 }
 
 static size_t varint_put(unsigned char *out, uint32_t v)
