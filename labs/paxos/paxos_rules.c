@@ -77,8 +77,8 @@ static const struct wording
 		.claims = { CLAIM('a', "promised {2}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "accepted {0}") } },
 	lower_promise = { "Promise: an acceptor promises only increasing ballots", PAXOS_PAPER "2.2",
 		"{a} rejects ballot {0}, because it promised ballot {1} with its {x} at {@a}", "{a} sent prepare_ok at {@b}{y}",
-		"does {a} compare each prepare with the highest ballot that it has promised? "
-		"Accepting a ballot promises it too", .kind = FINDING_SAFETY,
+		"does {a} compare each prepare with the highest ballot that it has promised, and can the promised ballot ever "
+		"decrease? Accepting a ballot promises it too", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_INCREASING_PROMISES, .subject = SUBJECT("ballot", "{0}", 0),
 		.claims = { CLAIM('a', "promised {1}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "promised {0}") } },
 	hidden_vote = { "Safety: a promise reports the highest-ballot accepted proposal", PAXOS_PAPER "2.2",

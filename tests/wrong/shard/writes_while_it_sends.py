@@ -1,5 +1,5 @@
 # test: moving-keys  the old node answers for a key until the new one has confirmed it
-# next: was its state up to date
+# next: old message overwrite a newer value
 # rule: 18
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
