@@ -21,7 +21,7 @@ sys.path[1:1] = [str(HERE.parent), str(HERE.parent / "labs")]
 from harness import DLAB, ROOT, SOAK, tally
 from lab import Lab
 
-WORDS_MAX, TOLERANCE, CLEAR_GAIN = 300, 0.06, 1.25
+WORDS_MAX, TOLERANCE, TAIL_FACTOR, CLEAR_GAIN = 300, 0.06, 1.8, 1.25
 SEEDS = (1, 2, 3) if SOAK else (1,)
 MEASURES = {"req/s": lambda point: point["requests_per_second"], "median ms": lambda point: point["median_ms"],
             "p99 ms": lambda point: point["p99_ms"], "messages": lambda point: point["messages_per_request"],
@@ -45,6 +45,11 @@ BATCHING = {("replication", "go"): gains_no_writes, ("raft-kv", "c"): obeys_litt
 
 def is_close(measured, stated):
     return abs(measured - stated) <= TOLERANCE * stated
+
+
+def is_same_tail(measured, stated):
+    """A design's retries and anti-entropy decide its slowest requests, but not whether they wait for a slow node."""
+    return float(stated) / TAIL_FACTOR < measured < float(stated) * TAIL_FACTOR
 
 
 def is_rounded_to(measured, stated):
@@ -120,6 +125,8 @@ def check_section(text, language):
         name, points = shlex.join([lab, *options]), bench(lab, *options, *reference(lab, language))
         if language == "python":
             check_row(name, points, measure, stated, is_rounded_to)
+        elif measure == "p99 ms":
+            check_row(name, points, measure, stated, is_same_tail)
         elif (lab, language) not in BATCHING or "100%" in options:
             check_row(name, points, measure, stated, lambda measured, figure: is_close(measured, float(figure)))
         elif measure == "req/s":
