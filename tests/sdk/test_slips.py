@@ -336,6 +336,12 @@ class FromTheTrace(SlipCase):
 
 
 class Logs(SlipCase):
+    def test_an_unknown_field_type_is_named(self):
+        self.grade("echo/one", *self.write_python("""
+            from dlab_validate import reject_malformed
+            node.on("echo", lambda msg: reject_malformed(node, msg, "echo:str"))"""))
+        self.assertIn("unknown field type: str; use int, text", self.text.unwrapped)
+
     def test_colour_codes_are_dropped(self):
         self.grade("echo/one", *self.write_python(r"""
             node.on("echo", lambda msg: print("\033[1;32mINFO\033[0m got \033[2J it") or
