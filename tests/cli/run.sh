@@ -312,6 +312,7 @@ expect 3 '^!!  .dlab' "${unprivileged[@]}" env -C ro "$dlab" doctor
 
 # --- without Docker ---
 expect 0 '^--  docker +there is no Docker engine at /nowhere/docker.sock' "$dlab" doctor
+holds 'doctor promises no faults on docker' bash -c '! "$0" doctor | grep "faults  *docker"' "$dlab"
 expect 3 'there is no Docker engine at /nowhere/docker.sock' "$dlab" test echo --fabric docker -- true
 expect 3 'there is no Docker engine at /nowhere/docker.sock' "$dlab" run --fabric docker -- true
 expect 2 '--image requires --fabric docker' "$dlab" test echo --image x -- true

@@ -111,21 +111,18 @@ static void check_sandbox(struct checkup *c)
 		report(c, WEAK, "sandbox", e.text, "only grading and --box use it: see `dlab guide sandbox`");
 }
 
-static void check_faults(struct checkup *c)
+static void check_faults(struct checkup *c, const struct fabric_ops *fabric)
 {
-	const struct fabric_ops *const all[] = { &fabric_sim, &fabric_proc, &fabric_docker };
-	for (size_t i = 0; i < ARRAY_LEN(all); i++) {
-		struct buf missing = BUF_EMPTY;
-		for (int k = 0; k < FAULT_KIND_COUNT; k++)
-			if (~all[i]->can & FAULT_BITS_COMMON & FAULT_BIT(k))
-				buf_printf(&missing, " %s", fault_kind_name(k));
-		struct err why;
-		bool has_disks = fabric_check_disks(all[i], &why) == 0;
-		REPORT(c, missing.n ? WEAK : GOOD, "faults", "this fabric skips tests that need those faults", "%s: %s%s%s",
-			all[i]->name, has_disks ? "network, process, clock and disk" : "network, process and clock",
-			missing.n ? ", except" : "", buf_cstr(&missing));
-		buf_done(&missing);
-	}
+	struct buf missing = BUF_EMPTY;
+	for (int k = 0; k < FAULT_KIND_COUNT; k++)
+		if (~fabric->can & FAULT_BITS_COMMON & FAULT_BIT(k))
+			buf_printf(&missing, " %s", fault_kind_name(k));
+	struct err why;
+	bool has_disks = fabric_check_disks(fabric, &why) == 0;
+	REPORT(c, missing.n ? WEAK : GOOD, "faults", "this fabric skips tests that need those faults", "%s: %s%s%s",
+		fabric->name, has_disks ? "network, process, clock and disk" : "network, process and clock",
+		missing.n ? ", except" : "", buf_cstr(&missing));
+	buf_done(&missing);
 }
 
 /* Starts a process that waits, stops it, kills it: what proc does to nodes. NULL, or what failed. */
@@ -371,6 +368,7 @@ static void check_docker(struct checkup *c)
 		return;
 	}
 	check_engine(c, d);
+	check_faults(c, &fabric_docker);
 	check_shaping(c, d);
 	docker_close(d);
 }
@@ -463,7 +461,8 @@ static void check_all(struct checkup *c)
 	check_virtual_time(c);
 	check_proc(c);
 	check_sandbox(c);
-	check_faults(c);
+	check_faults(c, &fabric_sim);
+	check_faults(c, &fabric_proc);
 	check_subreaper(c);
 	check_proc_folder(c);
 	check_limits(c);
