@@ -194,13 +194,14 @@ class Quiz(Case):
             terminal.press(":n1 read\r")
             terminal.wait("Solved: ")
             terminal.press(":save won.scenario\r")
-            terminal.wait("It runs your real node")
+            terminal.wait(r"It runs your real node: dlab\s+test\s+--scenario\s+won.scenario")
             terminal.press("NPage")
             terminal.wait("broke no rule")
             terminal.press("r")
             terminal.wait("Goal: ")
             terminal.press(":quit!\r")
             terminal.wait("(?s)Building two copies.*Solved.*status=0")
+        self.dlab("test --scenario won.scenario -j 1")
         self.dlab("test --scenario won.scenario -j 1 -- python3 -S tally/node.py")
         self.assertIn("add_ok", self.dlab("demo won.scenario --plain"))
 
@@ -221,6 +222,15 @@ class Quiz(Case):
                 terminal.wait('Solved: the changed node breaks "linearizability')
                 terminal.press(":quit!\r")
                 terminal.wait("status=0")
+
+    def test_an_unsolved_question_says_how_to_return_to_it(self):
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.work, [DLAB, "quiz", "tally", "--question", 2], 80, 24)
+            terminal.wait("Enter starts")
+            terminal.press("Enter")
+            terminal.wait("Goal: ")
+            terminal.press(":quit!\r")
+            terminal.wait("(?s)Not solved yet.*dlab quiz tally --question 2.*status=0")
 
     def test_ctrl_c_leaves_nothing_behind(self):
         shutil.rmtree(self.work / ".dlab")

@@ -53,7 +53,7 @@ static int save_run(struct live_control *c, struct store_run *run, const struct 
 		slice_int(store_meta_get(run, STORE_FORKED), &r.forked_ns);
 	rc = save_events(s, &r, path, e);
 	if (rc == 0 && replay && is_quiz)
-		buf_str(replay, "It runs your real node, not the changed copy.");
+		buf_printf(replay, "It runs your real node: dlab test --scenario %s", path);
 	else if (rc == 0 && replay)
 		save_replay(replay, path, &start.spec, json_get(source_live_report(s), "violation"));
 	if (rc == 0 && replay && store_meta_get(run, STORE_FORWARDED).s)

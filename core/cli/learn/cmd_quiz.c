@@ -198,6 +198,8 @@ static int ask_questions(const struct quiz *quiz, const struct quiz_request *req
 		int status = key == 'q' || key == 's' ? EXIT_FAILED : attack(request, q, i + 1);
 		if (status > EXIT_FAILED)
 			return status;
+		if (is_interactive && key != 'q' && status != EXIT_PASSED)
+			printf("Not solved yet. To return to it: dlab quiz %s --question %zu\n", request->lab->id, i + 1);
 		puts(status == EXIT_PASSED && is_interactive ? "Solved.\n" : "");
 	}
 	return EXIT_PASSED;
