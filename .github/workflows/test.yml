@@ -33,13 +33,17 @@ jobs:
       # The runner mounts its socket into every job's container, but its engine cannot see that container's folders.
       - name: Remove the runner's Docker socket
         run: umount /var/run/docker.sock && rm /var/run/docker.sock
-      - name: Install Git and make
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make npm
+      - name: Install Git, make and the system's compiler
+        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make gcc libc6-dev
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the compatibility tests compile the labs of earlier releases
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2
+        with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
+      - name: Install GCC 16 and Node.js 26
+        run: tests/tools/toolchain.sh install /usr/local
       - run: ${{ matrix.command }}
 
   # On Apple silicon, dlab runs in an arm64 Debian container without extra privileges, so this job does the same.

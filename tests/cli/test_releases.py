@@ -203,7 +203,7 @@ class Programs:
         options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL)", "options",
                       cwd=ROOT).stdout
         if sources:
-            run("cc", "-std=c11", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", labs,
+            run("cc", "-std=c23", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", labs,
                 *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)
         self.compiled.update(texts.values())
 

@@ -149,7 +149,6 @@ case $1 in all)
 	want delve command -v dlv
 	want ruby command -v ruby
 	want erlang-base command -v erl
-	want nodejs command -v node
 	want zsh command -v zsh
 	want man-db command -v man
 	want lintian command -v lintian

@@ -1,4 +1,5 @@
 /* framing_http1.c - finds the messages of HTTP/1 (RFC 9112, section 6.3), and matches responses with requests. */
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -143,6 +144,7 @@ static void http1_take_request(struct reading *r, struct slice line, struct slic
 {
 	struct http1 *h = r->state;
 	struct http1_side *side = http1_side_of(r);
+	assert(line.n > strlen(" HTTP/1.1")); /* http1_recognizes has accepted it */
 	line.n -= strlen(" HTTP/1.1");
 	struct slice method = text_before(line, ' '), path = text_before(payload_skip(line, method.n + 1), '?');
 	struct http1_call *call = &h->call[h->requests % OPEN_CALLS];
