@@ -40,7 +40,7 @@ jobs:
           fetch-depth: 0 # the compatibility tests compile the labs of earlier releases
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       - name: Install GCC 16 and Node.js 26
         run: tests/tools/toolchain.sh install /usr/local

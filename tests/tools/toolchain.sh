@@ -17,16 +17,19 @@ install_into() {
 	prefix=$(cd "$1" && pwd)
 	tools=$prefix/lib/dlab-toolchain
 	for name in cc gcc node npm; do
-		[ ! -e "$prefix/bin/$name" ] || { echo "$prefix/bin/$name exists. Remove it, or choose another folder." >&2; exit 1; }
+		[ -e "$prefix/bin/$name" ] || continue
+		echo "$prefix/bin/$name exists. Remove it, or choose another folder." >&2
+		exit 1
 	done
 	micromamba create -q -y -p "$tools" --override-channels -c conda-forge "gcc=$gcc" "nodejs=$node" >/dev/null
-	# These specs put the compiler's folder into every program's library path, which crashes the static Docker agent.
+	# Its specs put its folder into every program's library path, which crashes the static Docker agent. Only the
+	# sanitizers need that path.
 	rm "$tools"/lib/gcc/*/*/conda.specs
-	# The compiler has a C library of its own, but dlab links with the system's. Only the sanitizers need its libraries.
+	sed -i 's/%{!static:-rpath /%{fsanitize=*:-rpath /' "$tools"/lib/gcc/*/*/specs
+	# The compiler has a C library of its own, but dlab links with the system's libraries.
 	multiarch=$(uname -m)-linux-gnu
 	cat >"$prefix/bin/gcc" <<-END
 		#!/bin/sh
-		case "\$*" in *-fsanitize=*) set -- "\$@" "-Wl,-rpath,$tools/lib" ;; esac
 		exec "$tools/bin/gcc" --sysroot=/ -idirafter /usr/include/$multiarch -B /usr/lib/$multiarch "\$@"
 	END
 	chmod 755 "$prefix/bin/gcc"
