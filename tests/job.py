@@ -5,6 +5,7 @@ busy machine it says what `wall` cannot.
 """
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -43,11 +44,12 @@ class Job:
 def prefer_plain_python():
     """Nodes are started as "python3", some thousands of them. The distribution's own starts in a third of the time that a
     version manager's wrapper takes, or an environment with many packages. And one that may not keep what it has compiled does
-    that again at each start."""
+    that again at each start. The C compiler and Node.js remain the user's, whose versions `make` has checked."""
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     os.environ.pop("PYTHONUNBUFFERED", None)  # it would hide buffering bugs that users meet
     plain = "/usr/bin" if os.path.exists("/usr/bin/python3") else pathlib.Path(sys.executable).resolve().parent
-    first = os.environ.get("TEST_RUNTIMES", plain)  # sdk/newest_runtimes.py sets it
+    kept = [os.path.dirname(program) for program in map(shutil.which, ("cc", "node")) if program]
+    first = os.environ.get("TEST_RUNTIMES", ":".join([*kept, str(plain)]))  # sdk/newest_runtimes.py sets it
     os.environ["PATH"] = f"{first}:{os.environ['PATH']}"
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A lab in each language, on the newest runtimes that conda-forge has. The other suites use the distribution's.
+"""A lab in each language, on the newest runtimes that conda-forge has. The other suites use the installed ones.
 
 Each runtime is installed in build/newest/LANGUAGE, and updated by later runs. It needs micromamba and a network.
 usage: newest_runtimes.py [LANGUAGE...]

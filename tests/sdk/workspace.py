@@ -2,7 +2,11 @@
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from job import prefer_plain_python
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -10,9 +14,7 @@ TOOLS = {"javascript": ["node"], "java": ["javac", "java"], "rust": ["rustc", "c
 JAVA = ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]
 JAVAC = ["javac", *(f"-J{flag}" for flag in JAVA[1:]), "-XDstringConcat=inline", "-Xlint", "-Werror"]
 
-# The SDKs promise to work with the distribution's compilers, which are older than those that people install themselves.
-# newest_runtimes.py puts its own first.
-os.environ["PATH"] = os.pathsep.join([os.environ.get("TEST_RUNTIMES", "/usr/bin"), os.environ.get("PATH", os.defpath)])
+prefer_plain_python()  # which also selects the distribution's Java and Rust, the oldest that the SDKs support
 os.environ.update(RUSTFLAGS="-Copt-level=0", SDKFLAGS="")  # without optimization, Rust builds several times faster
 
 
