@@ -112,13 +112,20 @@ static void filter_calls(struct filter *f, const struct system_call *calls, cons
 /* Calls of the table are reported, but not those that come from the gate, which are ours, or with a pass. */
 static void filter_make(struct filter *f, bool no_brk)
 {
+	/* These would use the kernel's clock and wait queues. Programs fall back to older calls, as on an older kernel. */
+	enum { FUTEX2_WAITV = 449, FUTEX2_WAKE = 454, FUTEX2_WAIT, FUTEX2_REQUEUE }; /* the same on every processor */
+	static const unsigned unavailable[] = {
+		SYS_io_uring_setup, FUTEX2_WAITV, FUTEX2_WAKE, FUTEX2_WAIT, FUTEX2_REQUEUE,
+	};
 	*f = (struct filter){ .n = 0 };
 	filter_load(f, offsetof(struct seccomp_data, arch));
 	filter_if(f, FILTER_ARCH, 1, 0);
 	filter_return(f, SECCOMP_RET_ERRNO | ENOSYS);
 	filter_load(f, offsetof(struct seccomp_data, nr));
-	filter_if(f, SYS_io_uring_setup, 0, 1); /* a kernel that works beside the program: those who know it do without */
-	filter_return(f, SECCOMP_RET_ERRNO | ENOSYS);
+	for (size_t i = 0; i < ARRAY_LEN(unavailable); i++) {
+		filter_if(f, unavailable[i], 0, 1);
+		filter_return(f, SECCOMP_RET_ERRNO | ENOSYS);
+	}
 	filter_if(f, no_brk ? SYS_brk : ~0u, 0, 1); /* its place is random: 0 says no, and malloc takes mmap */
 	filter_return(f, SECCOMP_RET_ERRNO | 0);
 	filter_calls(f, system_calls, view_calls);

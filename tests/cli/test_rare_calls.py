@@ -13,6 +13,9 @@ class RareCalls(Case):
     def test_futex_wake_op(self):
         self.assertEqual(self.dlab("warp -- ./calls wake-op"), "woke 0, word 7\nwoke 1, word 9\n")
 
+    def test_futex2_cannot_wait_by_the_real_clock(self):
+        self.assertEqual(self.dlab("warp -- ./calls futex2").split(), ["ENOSYS"] * 4)
+
     def test_mappings_repeat_without_control_of_address_randomization(self):
         addresses = {self.dlab("warp -- ./calls address", prefix=["./calls", "randomized"]) for _ in range(3)}
         self.assertEqual(len(addresses), 1, addresses)

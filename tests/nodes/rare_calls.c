@@ -1,6 +1,7 @@
 /* System calls that few programs make, for tests/cli/test_rare_calls.py.
  *
  *   rare_calls wake-op             wakes a thread with FUTEX_WAKE_OP
+ *   rare_calls futex2              prints the error of each call of the newer futex interface
  *   rare_calls address             prints the address of a new mapping
  *   rare_calls randomized WORD...  runs a command that cannot turn address randomization off, as in Docker */
 #include <errno.h>
@@ -41,6 +42,15 @@ static int wake_op(void)
 	return pthread_join(thread, NULL);
 }
 
+/* A kernel that has these calls rejects their arguments with another error. */
+static int try_futex2(void)
+{
+	const long calls[] = { 449, 454, 455, 456 }; /* futex_waitv, futex_wake, futex_wait, futex_requeue */
+	for (size_t i = 0; i < sizeof calls / sizeof *calls; i++)
+		puts(syscall(calls[i], 0, 0, 0, 0, 0, 0) == -1 && errno == ENOSYS ? "ENOSYS" : "reached the kernel");
+	return 0;
+}
+
 static int run_randomized(char **words)
 {
 	struct sock_filter rules[] = {
@@ -62,6 +72,8 @@ int main(int argc, char **argv)
 		return run_randomized(argv + 2);
 	if (argc == 2 && strcmp(argv[1], "wake-op") == 0)
 		return wake_op();
+	if (argc == 2 && strcmp(argv[1], "futex2") == 0)
+		return try_futex2();
 	printf("%p\n", mmap(NULL, 1 << 20, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
 	return 0;
 }
