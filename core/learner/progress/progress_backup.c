@@ -1,5 +1,6 @@
 #include "progress.h"
 
+#include <fcntl.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,8 +46,12 @@ void progress_backup_save(const char *path)
 	char *sql = sqlite3_mprintf("VACUUM INTO %Q", draft);
 	sqlite3 *db = open_existing(path);
 	unlink(draft);
-	if (health_of(path) != INTACT || sqlite3_exec(db, sql, NULL, NULL, NULL) != SQLITE_OK || rename(draft, backup) != 0)
+	bool is_copied = health_of(path) == INTACT && sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
+	int fd = is_copied ? open(draft, O_WRONLY | O_CLOEXEC) : -1; /* SQLite syncs such a copy only since 3.40 */
+	if (fd < 0 || fsync(fd) != 0 || rename(draft, backup) != 0)
 		unlink(draft);
+	if (fd >= 0)
+		close(fd);
 	sqlite3_close(db);
 	sqlite3_free(sql);
 	free(draft);
