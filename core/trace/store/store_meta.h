@@ -4,6 +4,8 @@
 
 #include "store.h"
 
+#define STORE_CREDENTIALS "credentials" /* "hidden" (credentials.h). Missing up to release 0.12.0 */
+
 /* --- store_origin.c: which build of dlab made a run file, and in which workspace.
  *
  * A seed determines a run only within one build: another one may draw its faults and latencies differently. So if a

@@ -17,6 +17,7 @@
 
 #include "build_id.h"
 #include "owner.h"
+#include "store_meta.h"
 #include "store_tables.h"
 
 enum {
@@ -218,6 +219,7 @@ static void write_tables(struct store *s)
 	write_pair(s, STORE_WRITER, slice_of(writer));
 	write_pair(s, STORE_DLAB, SLICE(DLAB_VERSION));
 	write_pair(s, STORE_BUILD, slice_of(build_id()));
+	write_pair(s, STORE_CREDENTIALS, SLICE("hidden"));
 	write_number(s, STORE_NODES, (uint64_t)trace_lanes(s->trace)->nodes);
 	write_number(s, STORE_FIRST, (uint64_t)trace_lanes(s->trace)->first);
 	write_node_names(s);
