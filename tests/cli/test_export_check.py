@@ -164,7 +164,7 @@ class Merges(CheckTest):
         self.dlab("second", *TWO, "--out", "copy")
         self.dlab("--merge", "copy")
         self.assertEqual(self.table("canvas.csv")[0][-2:], ["one", "two"])
-        self.assertEqual(self.exported(), {"sa": "0", "sb": "10"})
+        self.assertEqual([row[3::2] for row in self.table("canvas.two.csv")[2:]], [["sa", "0"], ["sb", "10"]])
 
     def test_a_merge_only_reads_its_sources(self):
         def contents():

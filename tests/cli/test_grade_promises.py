@@ -192,14 +192,14 @@ class Conflicts(PromiseTest):
 
 
 class Exports(PromiseTest):
-    def test_missing_and_excused_work_has_empty_cells(self):
+    def test_missing_and_excused_work_has_no_cells(self):
         self.put({"roster.csv": "Username\na\nb\nc\nd\n", "second/c": GOOD, "third/d": GOOD,
                   "left.csv": "student,assignment,item\na,two,left\n"})
         self.dlab("second", *TWO, "--roster", "roster.csv", "--adjust", "left.csv")
         self.dlab("third", "--labs", "three")
         said = self.dlab("--labs", "one,two", "--roster", "roster.csv")
-        self.assertEqual({row["SIS Login ID"]: (row["one"], row["two"]) for row in self.rows("canvas.csv")[1:]},
-                         {"a": ("10", ""), "b": ("0", ""), "c": ("", "10")})
+        self.assertEqual([{row["SIS Login ID"]: row[name] for row in self.rows(f"canvas.{name}.csv")[1:]}
+                          for name in ("one", "two")], [{"a": "10", "b": "0"}, {"c": "10"}])
         self.assertNotIn("6.67", self.output("index.html"))  # which stands in for a's excused work in a total
         for command in re.findall(r"To give them 0: dlab grade (.*)", said):
             self.dlab(*command.split())

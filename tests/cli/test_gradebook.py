@@ -200,7 +200,7 @@ class Terms(TermTest):
         self.assertIn("two from 10 to 9", self.dlab("--merge", "g", "h", "--course", "course", "--labs", "one,two"))
         self.assertEqual(self.table("grades.csv")[1:], [["Pupil A", "10", "9", "19", "20"],
                                                         ["Pupil B", "10", "0", "10", "20"]])
-        self.assertEqual(self.table("moodle.csv")[2][2:], ["10", ""])
+        self.assertEqual(self.table("moodle.one.csv")[2][2:], ["10"])
         self.assertEqual(self.term("two"), {"a": "9", "b": "missing"})
         self.assertIn("10 of 20 points", self.output("students/Pupil B/index.html"))
         self.assertNotIn("--seed is ignored", self.dlab("second", *TWO, "--seed", "2"))

@@ -107,7 +107,7 @@ void grade_show_submission(struct grade_progress *p, const char *who)
 	bool graded = problem && !*problem;
 	printf("%*s", width < NAME_COLUMNS ? NAME_COLUMNS - width : 0, "");
 	if (graded && !p->dry_run)
-		printf("%5.9g of %.9g points", grade_round(points), grade_round(possible));
+		printf("%5.9g of %.9g points for this attempt", grade_round(points), grade_round(possible));
 	else
 		printf("  %s", graded ? "ready" : p->dry_run ? "cannot be graded" : "not graded");
 	if (graded && kept < 1)

@@ -331,12 +331,24 @@ static int register_class(struct grade_session *s, struct err *e)
 	return grade_leave_to_other_shards(&s->ledger, &s->class, part, parts, e);
 }
 
+/* missing.csv is meant to be filled in, and passed to --adjust. */
+static int release_files(struct grade_session *s, bool withdraws_tables, struct err *e)
+{
+	json_t *warnings = json_array();
+	const char *missing = path_join(&s->class.arena, s->grading.folder, MISSING_FILE);
+	const char *was_read = s->o.adjust && path_same_file(s->o.adjust, missing) ? MISSING_FILE : "";
+	int rc = s->o.dry_run ? 0 : output_files_release(&s->ledger, was_read, withdraws_tables, warnings, e);
+	grade_show_warnings(warnings, true);
+	json_decref(warnings);
+	return rc;
+}
+
 /* A run whose input is refused stores none of it. */
 static int atomically(struct grade_session *s, int (*step)(struct grade_session *, struct err *), struct err *e)
 {
 	int rc = gradebook_begin(s->book, e) == 0 ? step(s, e) : -1;
-	if (rc == 0 && step != register_class) /* which changes no score */
-		score_tables_withdraw(s->grading.folder);
+	if (rc == 0)
+		rc = release_files(s, step != register_class /* which changes no score */, e);
 	return gradebook_end(s->book, rc, e) == 0 || rc != 0 ? rc : -1;
 }
 
@@ -454,8 +466,8 @@ static json_t *page_warnings(const struct grade_session *s, const struct export_
 
 static bool exports_to_canvas(const struct class_results *r)
 {
-	for (const struct student_result *row = r->student; row < r->student + r->n; row++)
-		if (json_get(student_recipient(r, row, 0), "canvas_id"))
+	for (size_t i = 0; i < r->term->students_n; i++)
+		if (student_exported_labs(r, i) && json_get(r->term->student[i].person, "canvas_id"))
 			return true;
 	return false;
 }
@@ -503,12 +515,19 @@ static void show_files(struct grade_session *s, const struct class_results *r)
 	const char *folder = s->grading.folder, *out = s->o.out;
 	bool canvas = exports_to_canvas(r);
 	bool moodle = file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv"));
-	printf("%s/grades.csv, %sindex.html, term.csv, changes.csv\n", out,
-		canvas || moodle ? "" : "canvas.csv, moodle.csv, ");
+	printf("%s/grades.csv, ", out);
+	for (size_t i = 0; i < r->imports.n && !canvas && !moodle; i++)
+		printf("canvas%s, moodle%s, ", r->imports.path[i], r->imports.path[i]);
+	puts("index.html, term.csv, changes.csv");
 	if (s->o.parts || s->o.push) /* a shard is merged first, and a push needs no file */
 		return;
+	if (r->imports.n > 1)
+		puts("Import each assignment's own file. canvas.csv and moodle.csv leave out the students who lack one of the "
+			"scores, because an empty cell would erase a score on the platform.");
+	for (size_t i = 0; canvas && i < r->imports.n; i++)
+		printf("%s %s/canvas%s", i ? " and" : "For Canvas, import", out, r->imports.path[i]);
 	if (canvas)
-		printf("For Canvas, import %s/canvas.csv, or send the scores and feedback pages with --push.\n", out);
+		puts(", or send the scores and feedback pages with --push.");
 	if (moodle)
 		printf("For Moodle, choose \"Upload grading worksheet\" with %s/moodle-worksheet.csv.\n", out);
 	if (moodle && file_exists(path_join(&s->class.arena, folder, MOODLE_FEEDBACK)))
@@ -522,10 +541,11 @@ static int write_results(struct grade_session *s, struct class_results *r, const
 	if (s->o.labs_recalled && *labs)
 		printf("Exporting --labs %s%s.\n", labs, s->o.amendment.undo ? "" : ", as in the last run");
 	int similar = class_results_find_similar(r, e);
-	if (similar < 0 || score_tables_write(r, folder, s->o.assignment, s->class.warnings, e) != 0 ||
+	if (similar < 0 || score_tables_write(r, s->o.assignment, s->class.warnings, e) != 0 ||
 	    semester_table_write(r, e) != 0 || student_pages_write(r, e) != 0)
 		return -1;
 	moodle_feedback_write(r, folder, s->class.warnings);
+	warnings_remove_repeated(s->class.warnings);
 	if (class_page_write(r, page_warnings(s, check, r->term), folder, e) != 0)
 		return -1;
 	if (similar)
@@ -639,6 +659,8 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 	size_t missing = rc == 0 ? grade_show_problems(&r) : 0;
 	if (rc == 0 && !t->untested)
 		rc = report_changes(s, t, e);
+	if (!s->o.dry_run && output_files_record(&r, rc == 0 ? e : &(struct err){ "" }) != 0)
+		rc = -1;
 	if (rc == 0 && !s->o.dry_run)
 		rc = finish_removal(s, e);
 	if (s->o.push && s->o.dry_run)

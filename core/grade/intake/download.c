@@ -226,7 +226,7 @@ static const char *classroom_assignment(const struct reader *r, const struct lay
 static bool is_output(const struct reader *r, const char *path)
 {
 	return path_same_file(path, r->options->out) || (file_exists(path_join(r->arena, path, "grades.db")) &&
-		!submission_is_one(path) && (file_exists(path_join(r->arena, path, "canvas.csv")) ||
+		!submission_is_one(path) && (file_exists(path_join(r->arena, path, "grades.csv")) ||
 		file_exists(path_join(r->arena, path, "grades.db-wal"))));
 }
 

@@ -19,7 +19,7 @@ enum { BINS = 10, TESTS_SHOWN = 10, NAMES_SHOWN = 5, DIGEST_BYTES_MAX = 4096 };
 
 #define LINK "<a href=\"students/%u/index.html\">%s</a>"
 #define BAR "<td><div class=\"bar\" style=\"width:%d%\"></div></td></tr>\n"
-#define ALL_LABS "all.assignments" /* no lab's name has a dot */
+#define TOTALS_VIEW "all.assignments" /* no lab's name has a dot */
 
 /* A student with work in one lab. */
 struct lab_row {
@@ -376,7 +376,7 @@ static int add_lab_view(struct buf *b, struct view *v, bool is_first, const char
 
 static void add_totals_view(struct buf *b, const struct class_results *r)
 {
-	begin_view(b, ALL_LABS, "Totals", false);
+	begin_view(b, TOTALS_VIEW, "Totals", false);
 	begin_scores(b, false);
 	for (size_t k = 0; k <= r->labs_n; k++)
 		grade_html(b, "<th class=\"n\"><button>%s</button></th>", k < r->labs_n ? r->lab[k] : "Total");
@@ -420,7 +420,7 @@ static int add_views(struct buf *b, const struct class_results *r, const char *f
 	buf_str(b, n > 1 ? "<nav>" : "");
 	for (size_t i = 0; n > 1 && i < n; i++)
 		grade_html(b, "<a href=\"#%u\">%s</a>", t->lab[shown[i]].name, t->lab[shown[i]].name);
-	buf_str(b, n > 1 ? "<a href=\"#" ALL_LABS "\">Totals</a></nav>\n" : "");
+	buf_str(b, n > 1 ? "<a href=\"#" TOTALS_VIEW "\">Totals</a></nav>\n" : "");
 	for (size_t i = 0; i < n && rc == 0; i++) {
 		struct view v = { .class = r, .lab = &t->lab[shown[i]], .position = shown[i] };
 		arena_init(&v.arena);
@@ -432,15 +432,28 @@ static int add_views(struct buf *b, const struct class_results *r, const char *f
 	return rc;
 }
 
-static void add_files(struct buf *b, struct arena *a, const char *folder)
+/* Links those of the files that exist. */
+static void add_links(struct buf *b, const struct class_results *r, const char *purpose, const char *prefix,
+	struct file_list names)
 {
-	bool has_worksheet = file_exists(path_join(a, folder, "moodle-worksheet.csv"));
-	buf_printf(b, "<p class=\"about\">Import <a href=\"canvas.csv\">canvas.csv</a> into Canvas, or %s%s into Moodle. "
-		"Open <a href=\"grades.csv\">grades.csv</a>, <a href=\"term.csv\">term.csv</a> or "
-		"<a href=\"changes.csv\">changes.csv</a> in a spreadsheet.</p>\n", has_worksheet ?
-		"<a href=\"moodle-worksheet.csv\">moodle-worksheet.csv</a>" : "<a href=\"moodle.csv\">moodle.csv</a>",
-		file_exists(path_join(a, folder, MOODLE_FEEDBACK)) ?
-		" and <a href=\"" MOODLE_FEEDBACK "\">" MOODLE_FEEDBACK "</a>" : "");
+	for (size_t i = 0; i < names.n; i++) {
+		const char *name = arena_printf(&r->term->arena, "%s%s", prefix, names.path[i]);
+		if (file_exists_in(r->term->ledger.folder, name))
+			grade_html(b, "%s <a href=\"%u\">%s</a>", i ? "," : purpose, name, name);
+	}
+}
+
+static void add_files(struct buf *b, const struct class_results *r, const char *folder)
+{
+	add_links(b, r, "<p class=\"about\">Import", "canvas", r->imports);
+	if (file_exists_in(folder, "moodle-worksheet.csv"))
+		add_links(b, r, " into Canvas, or", "",
+			(struct file_list){ .path = (const char *[]){ "moodle-worksheet.csv", MOODLE_FEEDBACK }, .n = 2 });
+	else
+		add_links(b, r, " into Canvas, or", "moodle", r->imports);
+	buf_str(b, " into Moodle. Read <a href=\"grades.csv\">grades.csv</a>, <a href=\"term.csv\">term.csv</a> or "
+		"<a href=\"changes.csv\">changes.csv</a> in a spreadsheet, and enter corrections with "
+		"<code>--adjust</code>.</p>\n");
 }
 
 /* The script's nonce is a hash of the body: the body cannot contain it, and the same results give the same file. */
@@ -449,7 +462,7 @@ int class_page_write(const struct class_results *r, const json_t *warnings, cons
 	struct semester *t = r->term;
 	struct buf body = BUF_EMPTY, page = BUF_EMPTY;
 	if (r->graded)
-		add_files(&body, &t->arena, folder);
+		add_files(&body, r, folder);
 	add_warnings(&body, r, warnings);
 	int rc = add_views(&body, r, folder, e);
 	if (rc == 0) {

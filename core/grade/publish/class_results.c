@@ -4,14 +4,32 @@
 
 #include "absences.h"
 #include "adjustments.h"
+#include "csv.h"
 #include "identity.h"
 #include "lab_tests.h"
+#include "roster.h"
 #include "semester_scores.h"
 #include "semester_teams.h"
+
+uint64_t semester_named_labs(const struct semester *t)
+{
+	uint64_t labs = 0;
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		labs |= t->lab[lab].named ? LAB_BIT(lab) : 0;
+	return labs;
+}
 
 const struct attempt *student_shown_attempt(const struct student_lab *s)
 {
 	return s->counted && !(s->problem && s->ungraded) ? s->counted : s->ungraded;
+}
+
+const char *student_platform_score(struct semester *t, size_t lab, const struct student_lab *s)
+{
+	const char *cell = person_get(s->roster_row, "grade");
+	cell = json_get_string(s->roster_row, arena_printf(&t->arena, ROSTER_SCORE "%s", t->lab[lab].name), cell);
+	cell = json_get_string(s->roster_row, arena_printf(&t->arena, ROSTER_ENTERED "%s", t->lab[lab].name), cell);
+	return !s->attempts_n && !s->scored && csv_decimal(cell) > 0 ? cell : NULL;
 }
 
 const char *problem_summary(struct arena *a, const char *problem)
@@ -217,7 +235,8 @@ static void fill_column(struct class_results *r, size_t lab)
 		const struct student_lab *s = &row->student->lab[lab];
 		if (*row->problem)
 			continue;
-		bool is_absent = !s->scored && (s->excuse || absence_has_extension(r->term, lab, s));
+		bool is_absent = !s->scored &&
+			(s->excuse || absence_has_extension(r->term, lab, s) || student_platform_score(r->term, lab, s));
 		bool is_in_total = r->is_total && of->named && has_named_score(r->term, row->student);
 		row->has_lab[k] = s->scored || (is_in_total && !s->problem && !is_absent);
 		row->lacks_grade[k] = s->problem || is_absent;
@@ -363,6 +382,17 @@ void class_results_done(struct class_results *r)
 	arena_done(&r->arena);
 }
 
+uint64_t student_exported_labs(const struct class_results *r, size_t student)
+{
+	uint64_t labs = 0;
+	for (size_t lab = 0; lab < r->term->labs_n; lab++) {
+		const struct student_lab *s = &r->term->student[student].lab[lab];
+		if (r->term->lab[lab].named && s->scored && !s->excuse && !s->hold_codes)
+			labs |= LAB_BIT(lab);
+	}
+	return labs & ~r->withheld[student];
+}
+
 bool student_is_exported(const struct class_results *r, const struct student_result *s)
 {
 	return !s->held && student_has_whole_score(r, s);
@@ -370,7 +400,7 @@ bool student_is_exported(const struct class_results *r, const struct student_res
 
 bool student_has_whole_score(const struct class_results *r, const struct student_result *s)
 {
-	return !*s->problem && s->assigned_n == r->assigned_n && !json_get(s->identity, "duplicate");
+	return !*s->problem && s->assigned_n == r->assigned_n;
 }
 
 const json_t *student_recipient(const struct class_results *r, const struct student_result *s, size_t index)

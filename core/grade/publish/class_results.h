@@ -7,6 +7,11 @@
 
 enum { CLASS_LABS_MAX = SEMESTER_LABS_MAX };
 
+/* A set of labs has a bit for each position in the term. */
+#define LAB_BIT(lab) ((uint64_t)1 << (lab))
+#define ALL_LABS UINT64_MAX
+uint64_t semester_named_labs(const struct semester *);
+
 /* A row: one student, or a team (class_rows.c). */
 struct student_result {
 	const char *who;
@@ -18,8 +23,8 @@ struct student_result {
 	const char *ungraded; /* why some of its work is not graded, even if it has other grades; or "" */
 	bool fails_run;       /* the run was about that work */
 	bool incomplete;      /* a named lab has work without a score */
-	const char *held;     /* why its score is held back from the platform (export_check.h); or NULL */
-	bool exempt;          /* all its students are excused or have left (export_check.h) */
+	bool held;            /* its total is held back from the platform (export_check.h) */
+	uint64_t exempt;      /* the labs that all its students are excused from; ALL_LABS if that is every named one */
 	const char *similar[CLASS_LABS_MAX]; /* by the term's labs: a sentence about code that it shares; or NULL */
 	const char *grader_error; /* if a lab's grader failed, its error in several lines; else NULL */
 	double points[CLASS_LABS_MAX], total, possible;
@@ -39,7 +44,9 @@ struct class_results {
 	struct arena arena; /* holds the lists and strings */
 	struct semester *term;  /* borrowed */
 	bool is_total;      /* one score in the named labs is enough; a total counts missing work as 0 */
-	const char **row_name; /* for each of the term's students; NULL for one without a row */
+	struct student_result **row_of; /* for each of the term's students; NULL for one without a row */
+	uint64_t *withheld;             /* for each of them, the labs whose scores the platform must not get */
+	struct file_list imports;       /* what follows "canvas" and "moodle" in the names of the files to import */
 	struct student_result *student;
 	size_t n, graded;
 	const char *lab[CLASS_LABS_MAX];
@@ -57,6 +64,8 @@ int class_results_read(struct class_results *, struct semester *, bool is_total,
 void class_results_read_scores(struct class_results *, struct semester *);
 /* Compares the counted attempts of each lab. Returns how many rows resemble another; -1 and an error. */
 int class_results_find_similar(struct class_results *, struct err *);
+/* The score that the platform has for work that dlab has not seen; or NULL. A 0 agrees that the work is missing. */
+const char *student_platform_score(struct semester *, size_t lab, const struct student_lab *);
 /* The attempt that the reports show: the counted one, or else the one that is not graded; or NULL. */
 const struct attempt *student_shown_attempt(const struct student_lab *);
 /* The results of a row's shown attempts by lab, with the instructor's points. Returns their number; -1 and an error. */
@@ -82,11 +91,13 @@ const struct student_lab *student_held_work(const struct class_results *, const 
 /* The sum over the assignment's labs. `points` has an entry for each lab. */
 double assignment_total(const struct class_results *, const double *points);
 void class_results_done(struct class_results *);
-/* False if the score is held back, is a duplicate, or lacks a grade for any of the assignment's labs. */
+/* The named labs in which the student at that position has a score of their own for the platform. */
+uint64_t student_exported_labs(const struct class_results *, size_t student);
+/* False if the total is held back, or lacks a grade for any of the assignment's labs. */
 bool student_is_exported(const struct class_results *, const struct student_result *);
 /* The same, whether or not it is held back. */
 bool student_has_whole_score(const struct class_results *, const struct student_result *);
-/* The people who get such a score on a platform: all who are not marked "held". NULL after the last one. */
+/* The people who get such a total on a platform: all who are not marked "held". NULL after the last one. */
 const json_t *student_recipient(const struct class_results *, const struct student_result *, size_t index);
 
 /* --- class_rows.c: gives each student one row of the class's results, and the row a name.

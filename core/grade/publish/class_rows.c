@@ -94,8 +94,6 @@ static json_t *row_identity(struct semester *t, const size_t *member, size_t n)
 		json_array_append_new(json_get(identity, "people"), exported_person(t, member[i]));
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		const struct student_lab *s = &t->student[*member].lab[lab];
-		if (t->lab[lab].named && semester_rival_attempt(s))
-			json_object_set_new(identity, "duplicate", json_true());
 		for (size_t i = 0; i < s->attempts_n; i++)
 			if (s->attempt[i]->current)
 				json_object_del(identity, "earlier");
@@ -123,21 +121,25 @@ void class_rows_find(struct class_results *r)
 	struct semester *t = r->term;
 	json_t *taken = semester_own(t, json_object());
 	r->student = arena_alloc(&r->arena, (t->students_n + 1) * sizeof *r->student);
-	r->row_name = (const char **)arena_zero(&r->arena, (t->students_n + 1) * sizeof *r->row_name);
+	r->row_of = (struct student_result **)arena_zero(&r->arena, (t->students_n + 1) * sizeof *r->row_of);
+	r->withheld = arena_zero(&r->arena, (t->students_n + 1) * sizeof *r->withheld);
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct student *s = &t->student[i];
-		if (r->row_name[i] || !has_results(t, s))
+		if (r->row_of[i] || !has_results(t, s))
 			continue;
 		const struct attempt *a = naming_attempt(t, s);
 		const char *name = unique_name(t, s, a, taken);
 		const size_t *member = a ? a->member : &i, n = a ? a->members_n : 1;
 		for (size_t k = 0; k < n; k++)
-			r->row_name[member[k]] = name;
+			r->row_of[member[k]] = &r->student[r->n];
 		r->student[r->n++] = (struct student_result){ .who = name, .student = s, .problem = "", .ungraded = "",
 			.identity = row_identity(t, member, n), .flaky = "", .unsafe = "", .members_n = n,
 			.member = memcpy(arena_alloc(&r->arena, n * sizeof *member), member, n * sizeof *member) };
 	}
 	qsort(r->student, r->n, sizeof *r->student, by_name);
+	for (struct student_result *row = r->student; row < r->student + r->n; row++)
+		for (size_t k = 0; k < row->members_n; k++)
+			r->row_of[row->member[k]] = row;
 }
 
 static const char *name_in_lab(struct semester *t, const struct student_result *row, size_t lab)

@@ -62,20 +62,11 @@ static bool has_own_copy(const struct student *s, size_t lab)
 		json_equal(json_get(submitter, "moodle_id"), json_get(in_sheet, "moodle_id"));
 }
 
-static const struct student_result *row_of(const struct class_results *r, const struct student *s)
-{
-	const char *name = r->row_name[s - r->term->student];
-	for (const struct student_result *row = r->student; name && row < r->student + r->n; row++)
-		if (row->who == name)
-			return row;
-	return NULL;
-}
-
 /* Whether a member may get the page of the row: it must be theirs too, down to the reasons for their points. */
 static bool shares_page(const struct class_results *r, const struct student_result *row, const struct student *member,
 	const json_t *title)
 {
-	const struct student_result *rows[] = { row, row_of(r, member) };
+	const struct student_result *rows[] = { row, r->row_of[member - r->term->student] };
 	uint64_t versions[ARRAY_LEN(rows)] = { 0 };
 	bool written = rows[1] && student_recipient(r, rows[1], rows[1]->members_n - 1); /* no member is held back */
 	for (size_t i = 0; written && rows[1] != row && i < ARRAY_LEN(rows); i++) {

@@ -1,9 +1,7 @@
 #include "score_tables.h"
 
 #include <stdlib.h>
-#include <unistd.h>
 
-#include "absences.h"
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
@@ -13,8 +11,8 @@ struct table {
 	struct buf text;
 	const struct class_results *class;
 	const char *assignment;
-	bool roster;
-	bool has_column[CLASS_LABS_MAX];
+	bool is_total; /* it has one column for all named labs */
+	uint64_t labs; /* otherwise, those that have a column */
 	json_t *warnings;
 };
 
@@ -32,31 +30,31 @@ static void add_fields(struct table *t, const char *const *fields, size_t n)
 	}
 }
 
+static bool has_column(const struct table *t, size_t column)
+{
+	return !t->is_total && t->labs & LAB_BIT(semester_lab_named(t->class->term, t->class->lab[column]));
+}
+
 static void add_header(struct table *t, const char *before, const char *after)
 {
 	buf_str(&t->text, before);
-	if (t->assignment)
+	if (t->is_total)
 		add_fields(t, (const char *[]){ "", t->assignment }, 2);
-	for (size_t i = 0; !t->assignment && i < t->class->labs_n; i++)
-		if (t->has_column[i])
+	for (size_t i = 0; i < t->class->labs_n; i++)
+		if (has_column(t, i))
 			buf_printf(&t->text, ",%s", t->class->lab[i]);
 	buf_str(&t->text, after);
 }
 
-/* Without a row, adds the points possible. Missing and excused work has points only as a part of a total. */
-static void add_scores(struct table *t, const struct student_result *row, const char *canvas_excuse)
+/* Without a row, adds the points possible. */
+static void add_scores(struct table *t, const struct student_result *row)
 {
 	const struct class_results *r = t->class;
-	const double *points = row ? row->points : r->possible;
-	for (size_t i = 0; !t->assignment && i < r->labs_n; i++) {
-		const struct student_lab *s = row ? &row->student->lab[semester_lab_named(r->term, r->lab[i])] : NULL;
-		if (t->has_column[i] && (!s || (s->scored && !s->excuse)))
-			add_number(t, points[i]);
-		else if (t->has_column[i])
-			buf_printf(&t->text, ",%s", s->excuse && strcmp(s->excuse, EXCUSED_IN_CANVAS) == 0 ? canvas_excuse : "");
-	}
-	if (t->assignment)
-		add_number(t, assignment_total(r, points));
+	for (size_t i = 0; i < r->labs_n; i++)
+		if (has_column(t, i))
+			add_number(t, row ? row->student->lab[semester_lab_named(r->term, r->lab[i])].points : r->possible[i]);
+	if (t->is_total)
+		add_number(t, assignment_total(r, row ? row->points : r->possible));
 	buf_char(&t->text, '\n');
 }
 
@@ -110,13 +108,13 @@ static void add_number_if(struct table *t, bool is_known, double points)
 
 static void make_plain(struct table *t)
 {
-	bool has_holds = false;
+	bool has_holds = false, has_roster = false;
+	for (size_t i = 0; i < t->class->term->labs_n; i++)
+		has_roster |= t->class->term->lab[i].roster != NULL;
 	for (size_t i = 0; i < t->class->n; i++)
 		has_holds |= *held_cell(t->class, &t->class->student[i]) != '\0';
-	t->assignment = NULL;
-	memset(t->has_column, true, sizeof t->has_column);
 	add_header(t, "submission", ",total,of");
-	for (size_t i = 0; t->roster && i < ARRAY_LEN(roster_columns); i++)
+	for (size_t i = 0; has_roster && i < ARRAY_LEN(roster_columns); i++)
 		buf_printf(&t->text, ",%s", roster_columns[i][0]);
 	buf_str(&t->text, has_holds ? ",held\n" : "\n");
 	for (const struct student_result *s = t->class->student; s < t->class->student + t->class->n; s++) {
@@ -128,7 +126,7 @@ static void make_plain(struct table *t)
 			add_number_if(t, !s->lacks_grade[i] && !student_held_work(t->class, s, t->class->lab[i]), s->points[i]);
 		add_number_if(t, !*held, s->total);
 		add_number(t, s->possible);
-		for (size_t i = 0; t->roster && i < ARRAY_LEN(roster_columns); i++)
+		for (size_t i = 0; has_roster && i < ARRAY_LEN(roster_columns); i++)
 			add_roster_cell(t, s->identity, roster_columns[i][1]);
 		if (has_holds)
 			add_fields(t, (const char *[]){ "", held }, 2);
@@ -136,7 +134,7 @@ static void make_plain(struct table *t)
 	}
 }
 
-/* Iterates over everyone who gets a score. */
+/* Iterates over everyone who gets a score in every column. */
 struct cursor {
 	size_t student, member;
 	const struct student_result *result;
@@ -147,9 +145,11 @@ static bool next_person(const struct table *t, struct cursor *c)
 {
 	for (; c->student < t->class->n; c->student++, c->member = 0) {
 		c->result = &t->class->student[c->student];
-		c->person = student_recipient(t->class, c->result, c->member++);
-		if (c->person)
+		if (t->is_total && (c->person = student_recipient(t->class, c->result, c->member++)))
 			return true;
+		while (!t->is_total && (c->person = identity_person(c->result->identity, c->member)))
+			if ((t->labs & ~student_exported_labs(t->class, c->result->member[c->member++])) == 0)
+				return true;
 	}
 	return false;
 }
@@ -159,7 +159,7 @@ static void make_canvas(struct table *t)
 {
 	size_t anonymous = 0;
 	add_header(t, "Student,ID,SIS User ID,SIS Login ID,Section", "\n    Points Possible,,,,");
-	add_scores(t, NULL, "");
+	add_scores(t, NULL);
 	for (struct cursor c = { 0 }; next_person(t, &c);) {
 		const char *name = person_display_name(c.person);
 		const char *row[] = { strstr(name, "Points Possible") ? "" : name, person_get(c.person, "canvas_id"),
@@ -169,7 +169,7 @@ static void make_canvas(struct table *t)
 			continue;
 		}
 		add_fields(t, row, ARRAY_LEN(row));
-		add_scores(t, c.result, "EX"); /* an empty cell would remove the excuse */
+		add_scores(t, c.result);
 	}
 	if (anonymous)
 		warning_add(t->warnings, "canvas.csv omits anonymous submissions, which Canvas cannot import; use --push");
@@ -200,7 +200,7 @@ static void make_moodle(struct table *t)
 			complete || by_email ? moodle_key(c.person, true) : "" };
 		if (*row[by_email]) {
 			add_fields(t, row, ARRAY_LEN(row));
-			add_scores(t, c.result, "");
+			add_scores(t, c.result);
 		} else if (numbers + emails && !json_get(c.person, "canvas_id") && !json_get(c.person, "unmatched")) {
 			warning_add(t->warnings, "moodle.csv omits \"%s\", whose %s is unknown", c.result->who,
 				by_email ? "email address" : "ID number");
@@ -221,7 +221,7 @@ bool score_tables_span_worksheets(const struct semester *term)
 		const char *previous = NULL;
 		for (size_t lab = 0; lab < term->labs_n; lab++) {
 			const char *id = person_get(s->lab[lab].roster_row, "moodle_id");
-			if (!term->lab[lab].named || !s->lab[lab].attempts_n)
+			if (!term->lab[lab].named || (!s->lab[lab].attempts_n && !*id))
 				continue;
 			if (previous && strcmp(previous, id) != 0)
 				return true;
@@ -260,33 +260,47 @@ static void make_worksheet(struct table *t)
 			"worksheet with --roster");
 }
 
-void score_tables_withdraw(const char *folder)
-{
-	static const char *const files[] = { "canvas.csv", "moodle.csv", "moodle-worksheet.csv", "grades.csv", "term.csv",
-		MOODLE_FEEDBACK };
-	for (size_t i = 0; i < ARRAY_LEN(files); i++) {
-		char *path = xasprintf("%s/%s", folder, files[i]);
-		unlink(path);
-		free(path);
-	}
-}
-
-int score_tables_write(const struct class_results *r, const char *folder, const char *assignment, json_t *warnings,
+/* Without labs, removes the file, which an interrupted run may have left. */
+static int write_table(struct table t, void (*make)(struct table *), const char *name, const char *suffix,
 	struct err *e)
 {
-	static const struct { const char *file; void (*make)(struct table *); } tables[] = {
-		{ "grades.csv", make_plain }, { "canvas.csv", make_canvas }, { "moodle.csv", make_moodle },
-		{ "moodle-worksheet.csv", make_worksheet },
-	};
-	int rc = 0;
-	bool roster = false;
-	for (size_t i = 0; i < r->term->labs_n; i++)
-		roster |= r->term->lab[i].roster != NULL;
-	for (size_t i = 0; i < ARRAY_LEN(tables) && rc == 0; i++) {
-		struct table t = { .class = r, .assignment = assignment, .roster = roster, .warnings = warnings };
-		memcpy(t.has_column, r->assigned, sizeof t.has_column); /* an import overwrites every column that it has */
-		tables[i].make(&t);
-		rc = forms_write(folder, tables[i].file, &t.text, e);
+	struct semester *term = t.class->term;
+	if (t.labs)
+		make(&t);
+	return forms_write(term->ledger.folder, arena_printf(&term->arena, "%s%s", name, suffix), &t.text, e);
+}
+
+static int write_imports(struct table t, const char *suffix, struct err *e)
+{
+	int rc = write_table(t, make_canvas, "canvas", suffix, e);
+	return rc == 0 ? write_table(t, make_moodle, "moodle", suffix, e) : rc;
+}
+
+int score_tables_write(struct class_results *r, const char *assignment, json_t *warnings, struct err *e)
+{
+	const struct semester *term = r->term;
+	struct table t = { .class = r, .assignment = assignment, .labs = ALL_LABS, .warnings = warnings };
+	int rc = write_table(t, make_plain, "grades", ".csv", e);
+	t.is_total = true;
+	if (rc == 0)
+		rc = write_table(t, make_worksheet, "moodle-worksheet", ".csv", e);
+	t.is_total = assignment;
+	uint64_t some = 0, all = ALL_LABS; /* the labs in which some, and all, of the exported students have a score */
+	for (size_t i = 0; i < term->students_n; i++) {
+		uint64_t labs = student_exported_labs(r, i);
+		some |= labs;
+		all &= labs ? labs : ALL_LABS;
 	}
-	return rc;
+	bool is_combined = assignment || (some & ~all) == 0;
+	for (size_t lab = 0; lab < term->labs_n && rc == 0; lab++) {
+		t.labs = is_combined ? 0 : some & LAB_BIT(lab);
+		const char *suffix = arena_printf(&r->arena, ".%s.csv", term->lab[lab].name);
+		if (t.labs)
+			file_list_add(&r->arena, &r->imports, suffix);
+		rc = write_imports(t, suffix, e);
+	}
+	if (is_combined)
+		file_list_add(&r->arena, &r->imports, ".csv");
+	t.labs = some ? some : semester_named_labs(term);
+	return rc == 0 ? write_imports(t, ".csv", e) : rc;
 }

@@ -1,23 +1,34 @@
 /* score_tables.h - grades.csv, canvas.csv, moodle.csv and moodle-worksheet.csv.
- * A submission without a grade gets no row, because an empty cell would erase a grade on import. */
+ *
+ * Canvas and Moodle take an empty cell for "no grade", and a value from their export may have changed since. So a file
+ * for them has only scores that dlab has given. canvas.csv and moodle.csv have the students with a score in every
+ * column. If that leaves out a score, each lab also gets files of its own, canvas.LAB.csv and moodle.LAB.csv. */
 #ifndef DLAB_SCORE_TABLES_H
 #define DLAB_SCORE_TABLES_H
 
 #include "class_results.h"
 
 /* With `assignment`, canvas.csv and moodle.csv have one column of that name for the total, not one for each lab.
- * With a roster, grades.csv also says who made each submission. */
-int score_tables_write(const struct class_results *, const char *folder, const char *assignment, json_t *warnings,
-	struct err *);
+ * With a roster, grades.csv also says who made each submission. Sets `imports`. Call output_files_release first. */
+int score_tables_write(struct class_results *, const char *assignment, json_t *warnings, struct err *);
 /* The exported labs are different assignments in Moodle, so no worksheet is written. */
 bool score_tables_span_worksheets(const struct semester *);
-/* Deletes them, and term.csv. Call it before a change to the scores is committed, so that a crash leaves no table
- * that contradicts the database. */
-void score_tables_withdraw(const char *folder);
 
 /* --- semester_table.c: term.csv: a row for each student, also for one who is only in the roster, and the term's
  * total --- */
 
 int semester_table_write(const struct class_results *, struct err *);
+
+/* --- output_files.c: keeps what a person has edited in the tables and pages, which every run writes again.
+ *
+ * The gradebook has a hash of each file as dlab left it. A file that differs is renamed to edited-NAME. --- */
+
+/* Sets edited files aside, apart from the one that is named `was_read`, and warns of each. Then the students' pages may
+ * be overwritten. With `withdraws_tables`, all files may, and the tables of scores are deleted: do that before a change
+ * to the scores is committed, so that a crash leaves no table that contradicts the database. */
+int output_files_release(const struct ledger *, const char *was_read, bool withdraws_tables, json_t *warnings,
+	struct err *);
+/* Stores the hashes, after the files were written. */
+int output_files_record(struct class_results *, struct err *);
 
 #endif

@@ -18,7 +18,7 @@ static void add_number(struct buf *b, double number, bool known)
 
 /* Missing work counts as 0. Work that is held or not graded leaves the total open. Work that is excused or not
  * due is left out of it. */
-static void add_row(struct buf *b, const struct semester *t, const struct student *s, const char *page)
+static void add_row(struct buf *b, struct semester *t, const struct student *s, const char *page)
 {
 	double total = 0, possible = 0;
 	bool complete = true;
@@ -33,7 +33,7 @@ static void add_row(struct buf *b, const struct semester *t, const struct studen
 			buf_printf(b, ",%s", absence_label(in));
 			continue;
 		}
-		bool is_ungraded = in->problem || has_only_unseen_work(in);
+		bool is_ungraded = in->problem || has_only_unseen_work(in) || student_platform_score(t, lab, in);
 		add_number(b, in->points, in->scored && !in->hold_codes);
 		buf_str(b, in->hold_codes ? "held" : in->scored ? "" : is_ungraded ? "not graded" : "missing");
 		complete &= !in->hold_codes && !is_ungraded;
@@ -44,13 +44,13 @@ static void add_row(struct buf *b, const struct semester *t, const struct studen
 	add_number(b, possible, true);
 	add_number(b, possible > 0 ? 100 * total / possible : 0, complete && possible > 0);
 	buf_printf(b, ",%lld,", (long long)s->slip_days_used);
-	csv_add_field(b, page ? page : "");
+	csv_add_field(b, page);
 	buf_char(b, '\n');
 }
 
 int semester_table_write(const struct class_results *r, struct err *e)
 {
-	const struct semester *t = r->term;
+	struct semester *t = r->term;
 	struct buf b = BUF_EMPTY;
 	buf_str(&b, "student");
 	for (size_t i = 0; i < ARRAY_LEN(person_columns); i++)
@@ -59,11 +59,11 @@ int semester_table_write(const struct class_results *r, struct err *e)
 		buf_printf(&b, ",%s", t->lab[lab].name);
 	buf_str(&b, ",total,of,percent,slip_days_used,folder\n");
 	for (size_t i = 0; i < t->students_n; i++) {
-		bool listed = r->row_name[i];
+		bool listed = r->row_of[i];
 		for (size_t lab = 0; lab < t->labs_n; lab++)
 			listed |= t->student[i].lab[lab].roster_row || t->student[i].lab[lab].excuse;
 		if (listed && !t->student[i].is_test_student)
-			add_row(&b, t, &t->student[i], r->row_name[i]);
+			add_row(&b, t, &t->student[i], r->row_of[i] ? r->row_of[i]->who : "");
 	}
 	return forms_write(t->ledger.folder, "term.csv", &b, e);
 }

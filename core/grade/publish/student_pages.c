@@ -203,7 +203,7 @@ static int remove_outdated(struct semester *t, json_t *names, struct err *e)
 		json_object_set_new_nocheck(former, json_get_string(value, "who", ""), json_true());
 	json_object_foreach(former, name, value)
 		if (!json_get(names, name) && *name && *name != '.' && !strchr(name, '/'))
-			remove_files(t, name, "index.html results.json junit.xml autolab.json result.json", &t->arena);
+			remove_files(t, name, STUDENT_FILES, &t->arena);
 	return local ? ledger_put_fact(&t->ledger, FACT_LOCAL, "pages", json_incref(names), e) : -1;
 }
 

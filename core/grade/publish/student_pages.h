@@ -4,6 +4,8 @@
 
 #include "class_results.h"
 
+#define STUDENT_FILES "index.html results.json junit.xml autolab.json result.json"
+
 /* Also removes the reports of names that no longer have a row, because their scores would be out of date. */
 int student_pages_write(const struct class_results *, struct err *);
 /* Fills the empty buffer with what one recipient of the row gets back: a page about the named labs only, which needs no

@@ -24,7 +24,7 @@ static bool is_missing(const struct class_results *r, size_t student, size_t lab
 	const struct student *s = &r->term->student[student];
 	if (s->lab[lab].attempts_n || s->lab[lab].scored)
 		return false;
-	return s->lab[lab].roster_row || (r->row_name[student] && !json_get(s->person, "moodle_id"));
+	return s->lab[lab].roster_row || (r->row_of[student] && !json_get(s->person, "moodle_id"));
 }
 
 /* The team may have handed in its work under another member's name. */
@@ -49,7 +49,7 @@ static bool teammate_has_work(const struct semester *t, const struct student_lab
 
 /* The students of a lab who have no score, by the reason. */
 struct absentees {
-	struct file_list missing, not_due, excused, with_teammate, unseen, unlisted;
+	struct file_list missing, not_due, excused, with_teammate, unseen, unlisted, entered;
 };
 
 static void add_zero(struct buf *rows, struct semester *t, const struct student *s, size_t lab)
@@ -76,8 +76,11 @@ static struct absentees find_absentees(struct class_results *r, const char *titl
 		bool is_excused = in->excuse || strcasecmp(person_get(in->roster_row, cell), "EX") == 0;
 		if (!is_missing(r, i, lab) || is_excused)
 			continue;
+		const char *entered = student_platform_score(t, lab, in);
 		if (has_only_unseen_work(in)) {
 			file_list_add(a, &found.unseen, label);
+		} else if (entered) {
+			file_list_add(a, &found.entered, arena_printf(a, "%s (%s there)", label, entered));
 		} else if (t->lab[lab].own_rows && !in->is_enrolled) {
 			if (in->roster_row)
 				file_list_add(a, &found.unlisted, label);
@@ -94,37 +97,34 @@ static struct absentees find_absentees(struct class_results *r, const char *titl
 	return found;
 }
 
-/* `advice` may be NULL. */
-static void add_finding(struct arena *a, struct export_check *check, struct export_finding f, const char *advice)
-{
-	if (!f.students.n)
-		return;
-	if (advice)
-		file_list_add(a, &f.repairs, advice);
-	export_check_add_finding(check, a, f);
-}
-
 static void report_absentees(struct arena *a, struct export_check *check, const char *lab, struct absentees found)
 {
 	const char *adjust = arena_printf(a, "dlab grade --out %s --labs %s --adjust", check->out, lab);
-	add_finding(a, check, (struct export_finding){ .effect = "Not due", .students = found.not_due,
-		.problem = arena_printf(a, "%s: some students still have time to submit", lab) }, NULL);
-	add_finding(a, check, (struct export_finding){ .effect = "Left out", .students = found.excused,
-		.problem = arena_printf(a, "%s: you have excused some students", lab) },
-		"Excuse them on your platform too, which may still have a score for them.");
-	add_finding(a, check, (struct export_finding){ .effect = "Left out", .students = found.with_teammate,
-		.problem = arena_printf(a, "%s: some students have no submission, but a member of their group has", lab) },
-		arena_printf(a, "If that is the team's work, name it after the group and grade it again. Otherwise give them "
-		"0 points: %s FILE", adjust));
-	add_finding(a, check, (struct export_finding){ .effect = "Not graded", .students = found.unseen,
-		.problem = arena_printf(a, "%s: the platform lists work that was in no download", lab) },
-		"Download the submissions again, and grade them.");
-	add_finding(a, check, (struct export_finding){ .effect = "Not listed", .students = found.unlisted,
-		.problem = arena_printf(a, "%s: its roster lacks some students, whose work term.csv counts as missing", lab) },
-		arena_printf(a, "If they owe nothing, enter the item `left` or `excused`: %s FILE", adjust));
-	add_finding(a, check, (struct export_finding){ .effect = "Missing", .students = found.missing,
-		.problem = arena_printf(a, "%s: some students have no submission", lab) },
-		arena_printf(a, "To give them 0: %s %s/" MISSING_FILE, adjust, check->out));
+	const struct { struct file_list students; const char *effect, *problem, *advice; } reasons[] = {
+		{ found.not_due, "Not due", "some students still have time to submit", NULL },
+		{ found.excused, "Left out", "you have excused some students",
+		  "Excuse them on your platform too, which may still have a score for them." },
+		{ found.with_teammate, "Left out", "some students have no submission, but a member of their group has",
+		  arena_printf(a, "If that is the team's work, name it after the group and grade it again. Otherwise give them "
+			"0 points: %s FILE", adjust) },
+		{ found.unseen, "Not graded", "the platform lists work that was in no download",
+		  "Download the submissions again, and grade them." },
+		{ found.entered, "Left as they are", "the platform has scores for some students without a submission",
+		  arena_printf(a, "To count them in totals, enter each as the item `score`: %s FILE", adjust) },
+		{ found.unlisted, "Not listed", "its roster lacks some students, whose work term.csv counts as missing",
+		  arena_printf(a, "If one has a new name or address, join the two rows of term.csv: dlab grade --out %s --join "
+			"OLD,NEW\n  If they owe nothing, enter the item `left` or `excused`: %s FILE", check->out, adjust) },
+		{ found.missing, "Missing", "some students have no submission",
+		  arena_printf(a, "To give them 0: %s %s/" MISSING_FILE, adjust, check->out) },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(reasons); i++) {
+		struct export_finding f = { arena_printf(a, "%s: %s", lab, reasons[i].problem), reasons[i].effect,
+			.students = reasons[i].students };
+		if (reasons[i].advice)
+			file_list_add(a, &f.repairs, reasons[i].advice);
+		if (f.students.n)
+			export_check_add_finding(check, a, f);
+	}
 }
 
 int missing_work_report(struct class_results *r, struct export_check *check, const json_t *unused, struct err *e)

@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "compare.h"
 #include "download.h"
 #include "identity.h"
 #include "lateness.h"
@@ -55,14 +56,29 @@ static json_t *combine(struct semester *t, const json_t *first, const json_t *se
 	return semester_own(t, combined_copy(first, second, own_teams));
 }
 
-/* The rows that have an ID which holds for the whole term. */
-static json_t *general_rows(struct semester *t, const json_t *roster)
+/* These fields say which lab they are about. */
+static void copy_scores(json_t *to, json_t *from)
+{
+	const char *field;
+	json_t *value;
+	json_object_foreach(from, field, value)
+		if (starts_with(field, ROSTER_SCORE) || starts_with(field, ROSTER_EXCUSED) ||
+		    starts_with(field, ROSTER_ENTERED))
+			json_object_set(to, field, value);
+}
+
+/* The rows that have an ID which holds for the whole term. A run about several labs brings scores, but no teams. */
+static json_t *general_rows(struct semester *t, const json_t *roster, bool is_summary)
 {
 	static const char *const ids[] = { "canvas_id", "email", "number", "login", "github", "identifier" };
 	json_t *rows = semester_own(t, json_array());
 	for (size_t i = 0; i < json_array_size(roster); i++) {
 		json_t *row = person_general(json_array_get(roster, i));
 		bool has_id = false;
+		if (is_summary) {
+			json_object_del(row, "group");
+			copy_scores(row, json_array_get(roster, i));
+		}
 		for (size_t k = 0; k < ARRAY_LEN(ids); k++)
 			has_id |= json_get(row, ids[k]) != NULL;
 		if (has_id)
@@ -77,16 +93,8 @@ static json_t *whole_class(struct semester *t, json_t *stored)
 	json_t *class = NULL, *roster;
 	const char *lab;
 	json_object_foreach(stored, lab, roster)
-		class = combine(t, general_rows(t, roster), class, false);
+		class = combine(t, general_rows(t, roster, false), class, false);
 	return class;
-}
-
-static json_t *without_assignment(struct semester *t, const json_t *roster)
-{
-	json_t *rows = general_rows(t, roster);
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		json_object_del(json_array_get(rows, i), "group");
-	return rows;
 }
 
 /* A worksheet is older than the stored one if it lacks a submission that this has, and adds none. */
@@ -122,7 +130,7 @@ static int store_roster(struct semester *t, const char *lab, const json_t *roste
 		return 0;
 	}
 	const json_t *known = before || (roster && !is_default) ? before : whole_class(t, stored);
-	json_t *rows = combine(t, before && semester_is_summary(t) ? without_assignment(t, roster) : roster, known, false);
+	json_t *rows = combine(t, before && semester_is_summary(t) ? general_rows(t, roster, true) : roster, known, false);
 	if (!json_array_size(rows) || json_equal(rows, before))
 		return 0;
 	return ledger_put_fact(&t->ledger, "roster", lab, json_incref(rows), e);

@@ -11,6 +11,8 @@
  * them for that work, and otherwise "". */
 #define ROSTER_EXCUSED "excused from "
 #define ROSTER_NOT_ASSIGNED "not assigned"
+/* Followed by a lab: the score that Canvas has for it, whatever its column is called. */
+#define ROSTER_ENTERED "entered for "
 /* What Canvas's API says about the student in one assignment. Each is "" if Canvas has nothing. */
 #define ROSTER_CANVAS_TEAM "canvas_team"     /* the ID of their group */
 #define ROSTER_CANVAS_SHARED "canvas_shared" /* "yes" if a score for one member of that group goes to all */

@@ -8,6 +8,7 @@
 #include "grade_runs.h"
 #include "identity.h"
 #include "pending_entries.h"
+#include "score_tables.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
@@ -23,6 +24,8 @@ struct checker {
 	struct arena *arena;
 	struct confirmations confirmations;
 	json_t *local; /* what Canvas showed when it was last read */
+	uint64_t named; /* the exported labs */
+	bool spans_worksheets;
 	struct err *error;
 	bool failed;
 	bool finds_exempt; /* the first pass, which only finds the students who need no score */
@@ -71,29 +74,46 @@ static bool is_confirmed(struct checker *c, struct hold hold)
 	return confirmations_cover(&c->confirmations, hold);
 }
 
-/* Every hold is listed through this function. It is about one person of the row, or all for NULL, and about one lab,
- * or all exported ones for ALL_LABS. */
-#define ALL_LABS SIZE_MAX
-static void list_hold(struct checker *c, const struct student_result *row, const json_t *person, size_t lab,
+/* Every score is kept from the platform through this function. It is about one person of the row, or all for NULL.
+ * Without a reason, the student needs no score, so it is not listed as a hold. */
+static void withhold(struct checker *c, const struct student_result *row, const json_t *person, uint64_t labs,
 	const char *code, const char *reason)
 {
 	struct export_check *check = c->check;
-	for (size_t i = 0; i < row->members_n; i++)
-		for (size_t k = 0; k < c->term->labs_n; k++) {
-			bool is_meant = (!person || person == identity_person(row->identity, i)) && (lab == ALL_LABS || lab == k);
-			if (!is_meant || !c->term->lab[k].named)
-				continue;
-			check->hold = arena_room(c->arena, check->hold, check->holds_n, &check->holds_cap, sizeof *check->hold);
-			check->hold[check->holds_n++] = (struct score_hold){ row->member[i], k, code ? code : NO_CODE, reason };
-		}
+	labs &= c->named;
+	for (size_t i = 0; i < row->members_n; i++) {
+		json_t *member = identity_person(row->identity, i);
+		if (person && person != member)
+			continue;
+		c->results->row_of[row->member[i]]->held |= !person;
+		c->results->withheld[row->member[i]] |= labs;
+		if (person && !json_get(member, "held"))
+			json_object_set_new(member, "held", json_array());
+		for (size_t k = 0; reason && k < c->term->labs_n; k++)
+			if (labs & LAB_BIT(k)) {
+				check->hold = arena_room(c->arena, check->hold, check->holds_n, &check->holds_cap, sizeof *check->hold);
+				check->hold[check->holds_n++] = (struct score_hold){ row->member[i], k, code ? code : NO_CODE, reason };
+			}
+	}
 }
 
 static void hold_row(struct checker *c, struct export_finding *f, struct student_result *row, size_t lab,
 	const char *code, const char *reason)
 {
-	row->held = reason;
-	list_hold(c, row, NULL, lab, code, reason);
+	withhold(c, row, NULL, LAB_BIT(lab), code, reason);
 	file_list_add(c->arena, &f->students, class_row_name(c->term, row, lab));
+}
+
+static bool is_exempt(const struct student_result *row, size_t lab)
+{
+	return row->exempt & LAB_BIT(lab);
+}
+
+/* The platform gets one score for all exported labs, and not one for each. */
+static bool gets_total(const struct checker *c, const struct student_result *row)
+{
+	return c->check->title || c->check->push_url ||
+		(json_get(identity_person(row->identity, 0), "moodle_id") && !c->spans_worksheets);
 }
 
 /* The attempt whose tests give the score; NULL if there is none, or the instructor has set the score. */
@@ -104,15 +124,9 @@ static const struct attempt *tested_attempt(const struct student_lab *s)
 
 /* --- work that is known, but not in the gradebook --- */
 
-static int compare_name_to_row(const void *name, const void *row)
-{
-	return strcmp(name, ((const struct student_result *)row)->who);
-}
-
 static struct student_result *row_of(const struct class_results *r, size_t student)
 {
-	const char *name = student == PERSON_NONE ? NULL : r->row_name[student];
-	return name ? bsearch(name, r->student, r->n, sizeof *r->student, compare_name_to_row) : NULL;
+	return student == PERSON_NONE ? NULL : r->row_of[student];
 }
 
 /* Returns their number. A student can appear twice. */
@@ -152,8 +166,7 @@ static void hold_submitters(struct checker *c, struct export_finding *f, const s
 			if (!is_among(row->member[k], submitters, n))
 				file_list_add(c->arena, &f->students, arena_printf(c->arena, "their teammate %s",
 					semester_student_label(c->term, &c->term->student[row->member[k]])));
-		row->held = "some of their work is still to be graded or merged";
-		list_hold(c, row, NULL, lab, "unfinished", row->held);
+		withhold(c, row, NULL, LAB_BIT(lab), "unfinished", "some of their work is still to be graded or merged");
 	}
 }
 
@@ -256,7 +269,7 @@ static void check_builds(struct checker *c, size_t lab)
 	const char *standard = standard_build(c->term, lab), *name = c->term->lab[lab].name, *other = NULL;
 	for (struct student_result *row = r->student; row < r->student + r->n; row++) {
 		const char *key = build_doubt(c->term, &row->student->lab[lab], standard);
-		if (!key || row->exempt || is_confirmed(c, (struct hold){ "other-build", key, row, CONFIRM_ALL, NULL }))
+		if (!key || is_exempt(row, lab) || is_confirmed(c, (struct hold){ "other-build", key, row, CONFIRM_ALL, NULL }))
 			continue;
 		const char *build = build_of(row->student->lab[lab].counted);
 		other = !other || strcmp(other, build) == 0 ? build : "other builds";
@@ -321,7 +334,7 @@ static void check_starters(struct checker *c, size_t lab)
 		const struct attempt *a = tested_attempt(&row->student->lab[lab]);
 		const char *run = a && is_starter(a->entry) ? run_of(json_array_get(a->entries, 0)) : "";
 		int64_t n = json_get_int(starters, run, 0);
-		if (!a || row->exempt || n < 2 || 2 * n <= json_get_int(sizes, run, 0))
+		if (!a || is_exempt(row, lab) || n < 2 || 2 * n <= json_get_int(sizes, run, 0))
 			continue;
 		const char *key = arena_printf(c->arena, "%s starter %s", name, attempt_id(a));
 		if (is_confirmed(c, (struct hold){ "starters", key, row, a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL, NULL }))
@@ -347,12 +360,12 @@ static void check_duplicates(struct checker *c, size_t lab)
 		const struct student_lab *s = &row->student->lab[lab];
 		const struct attempt *rival = s->scored ? semester_rival_attempt(s) : NULL;
 		struct export_finding f = { .effect = LEFT_OUT, .fails = true };
-		if (!rival || row->exempt)
+		if (!rival || is_exempt(row, lab))
 			continue;
 		f.problem = arena_printf(c->arena, "%s: \"%s\" and \"%s\" belong to the same student", name, rival->who,
 			s->counted->who);
 		file_list_add(c->arena, &f.students, semester_student_label(c->term, row->student));
-		list_hold(c, row, NULL, lab, NULL, "the student has two submissions in one download");
+		withhold(c, row, NULL, LAB_BIT(lab), NULL, "the student has two submissions in one download");
 		add_repair(c, &f, "Grade the right one alone", arena_printf(c->arena, "SUBMISSION --labs %s", name));
 		add_repair(c, &f, "Or choose an attempt", arena_printf(c->arena, "--labs %s --adjust FILE", name));
 		add_finding(c, &f);
@@ -372,7 +385,7 @@ static void check_ungraded(struct checker *c, size_t lab, bool stale)
 	const char *name = c->term->lab[lab].name;
 	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
 		const struct student_lab *s = &row->student->lab[lab];
-		if (s->problem && !row->exempt && has_stale_results(s) == stale && (stale || !row->fails_run))
+		if (s->problem && !is_exempt(row, lab) && has_stale_results(s) == stale && (stale || !row->fails_run))
 			file_list_add(c->arena, &f.students, class_row_name(c->term, row, lab));
 	}
 	if (!f.students.n)
@@ -385,7 +398,7 @@ static void check_ungraded(struct checker *c, size_t lab, bool stale)
 	add_finding(c, &f);
 }
 
-/* A row that lacks one of several labs would erase that grade on the platform. */
+/* A total needs all of its labs. */
 static void check_missing_work(struct checker *c, size_t lab)
 {
 	struct class_results *r = c->results;
@@ -393,7 +406,7 @@ static void check_missing_work(struct checker *c, size_t lab)
 	const char *name = c->term->lab[lab].name;
 	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
 		const struct student_lab *s = &row->student->lab[lab];
-		if (!s->scored || row->incomplete || row->exempt || row->assigned_n >= r->assigned_n)
+		if (!s->scored || row->incomplete || row->exempt || row->assigned_n >= r->assigned_n || !gets_total(c, row))
 			continue;
 		const char *key = arena_printf(c->arena, "%s omitted %s", name, s->counted ? attempt_id(s->counted) : "");
 		if (!is_confirmed(c, (struct hold){ "missing-work", key, row, CONFIRM_ALL, NULL }))
@@ -441,15 +454,11 @@ static void add_with_advice(struct checker *c, struct export_finding *f, const s
 static bool sees_row(const struct checker *c, const struct student_result *row)
 {
 	bool has_score = student_has_whole_score(c->results, row);
-	return c->finds_exempt ? has_score || row->incomplete : has_score && !row->exempt;
+	return c->finds_exempt ? has_score || row->incomplete : has_score && row->exempt != ALL_LABS;
 }
 
-/* Returns the member's name. */
-static const char *hold_member(struct checker *c, const struct student_result *row, size_t member)
+static const char *member_name(struct checker *c, const struct student_result *row, size_t member)
 {
-	json_t *person = identity_person(row->identity, member);
-	if (!json_get(person, "held"))
-		json_object_set_new(person, "held", json_true());
 	if (row->members_n > 1)
 		return semester_student_label(c->term, &c->term->student[row->member[member]]);
 	return class_row_exported_name(c->term, row);
@@ -471,11 +480,10 @@ static void doubt_entry(struct entry_doubt *d, const char *facts, const char *de
 	struct student_result *row = row_of(c->results, d->student);
 	const char *key = arena_printf(c->arena, "%s %s %s", c->term->lab[d->lab].name, d->code,
 		ledger_hash(c->arena, facts));
-	bool needs_score = row && !row->exempt && !c->term->student[d->student].lab[d->lab].excuse;
+	bool needs_score = row && !is_exempt(row, d->lab) && !c->term->student[d->student].lab[d->lab].excuse;
 	if (!needs_score || is_confirmed(c, (struct hold){ d->code, key, row, CONFIRM_ALL, NULL }))
 		return;
-	row->held = d->problem;
-	list_hold(c, row, NULL, d->lab, d->code, d->problem);
+	withhold(c, row, NULL, LAB_BIT(d->lab), d->code, d->problem);
 	d->finding.problem = arena_printf(c->arena, "%s: %s", c->term->lab[d->lab].name, d->problem);
 	add_student(c, &d->finding, class_row_name(c->term, row, d->lab), detail);
 }
@@ -536,22 +544,22 @@ static bool is_score_confirmed(struct checker *c, const struct score_case *s, si
 	return false;
 }
 
-/* The export leaves out a row that lacks one of its labs, but the tables have the row's other scores. */
-static bool sees_score(const struct checker *c, const struct score_rule *rule, const struct student_result *row,
-	size_t lab)
+/* Each lab's own score is exported, whatever the row's other labs have. */
+static bool sees_score(const struct checker *c, const struct student_result *row, size_t lab)
 {
-	bool is_about_work = rule->kind == RULE_WORK || rule->kind == RULE_LATENESS;
-	bool is_partial = row->assigned_n && row->assigned_n < c->results->assigned_n && row->student->lab[lab].scored;
-	return sees_row(c, row) || (is_about_work && is_partial && !row->exempt);
+	const struct student_lab *s = &row->student->lab[lab];
+	bool has_own = s->scored || (c->finds_exempt && s->problem);
+	return !is_exempt(row, lab) && (has_own || (gets_total(c, row) && sees_row(c, row)));
 }
 
-static void list_rule_hold(struct checker *c, const struct score_rule *rule, const struct score_case *s, size_t member,
+static void hold_by_rule(struct checker *c, const struct score_rule *rule, const struct score_case *s, size_t member,
 	const char *problem)
 {
-	const json_t *person = rule->kind == RULE_RECIPIENT ? identity_person(s->row->identity, member) : NULL;
-	for (size_t lab = 0; lab < c->term->labs_n && !rule->advice.is_expected; lab++)
-		if (lab == s->lab || (rule->kind == RULE_LATENESS && score_case_passes_on_slip_days(s, lab)))
-			list_hold(c, s->row, person, lab, rule->advice.code, problem);
+	uint64_t labs = LAB_BIT(s->lab);
+	for (size_t lab = 0; lab < c->term->labs_n && rule->kind == RULE_LATENESS; lab++)
+		labs |= score_case_passes_on_slip_days(s, lab) ? LAB_BIT(lab) : 0;
+	withhold(c, s->row, rule->kind == RULE_RECIPIENT ? identity_person(s->row->identity, member) : NULL, labs,
+		rule->advice.code, rule->advice.is_expected ? NULL : problem);
 }
 
 static void check_score_rule(struct checker *c, const struct score_rule *rule, struct score_case s)
@@ -559,19 +567,17 @@ static void check_score_rule(struct checker *c, const struct score_rule *rule, s
 	struct export_finding f = new_finding(rule->advice.is_expected);
 	const char *lab = c->term->lab[s.lab].name;
 	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
-		for (size_t i = 0; i < row->members_n && sees_score(c, rule, row, s.lab); i++) {
+		for (size_t i = 0; i < row->members_n && sees_score(c, row, s.lab); i++) {
 			struct doubt d = { 0 };
 			s.row = row;
 			s.student = &c->term->student[row->member[i]];
 			s.in = &s.student->lab[s.lab];
 			if (!score_rule_finds(rule, &s, &d) || is_score_confirmed(c, &s, i, rule->advice.code, &d))
 				continue;
-			if (rule->kind != RULE_RECIPIENT)
-				row->held = d.problem;
-			list_rule_hold(c, rule, &s, i, d.problem);
+			hold_by_rule(c, rule, &s, i, d.problem);
 			f.problem = arena_printf(c->arena, "%s: %s", lab, d.problem);
 			add_student(c, &f,
-				rule->kind == RULE_RECIPIENT ? hold_member(c, row, i) : class_row_name(c->term, row, s.lab), d.detail);
+				rule->kind == RULE_RECIPIENT ? member_name(c, row, i) : class_row_name(c->term, row, s.lab), d.detail);
 		}
 	add_with_advice(c, &f, &rule->advice, arena_printf(c->arena, "--labs %s", lab));
 }
@@ -610,10 +616,9 @@ static void hold_target(struct checker *c, struct push_target *t, const struct p
 	const char *key)
 {
 	t->held = true;
-	if (t->person && !rule->only_push && !rule->advice.is_expected)
-		list_hold(c, t->row, t->person, ALL_LABS, rule->advice.code, d->problem);
-	if (!json_is_array(json_get(t->person, "held")))
-		json_object_set_new(t->person, "held", json_array());
+	if (t->person)
+		withhold(c, t->row, t->person, ALL_LABS, rule->advice.code,
+			rule->only_push || rule->advice.is_expected ? NULL : d->problem);
 	if (!rule->only_push)
 		json_array_append_new(json_get(t->person, "held"), json_pack("{s:o, s:b, s:s*, s:s*, s:s*, s:s*}",
 			"problem", json_string_nocheck(d->problem), "expected", rule->advice.is_expected,
@@ -717,13 +722,12 @@ static void apply_stored_holds(struct checker *c)
 			const char *key = held_key(c, row->member[i]);
 			const json_t *hold, *person = identity_person(row->identity, i);
 			for (size_t k = 0; key && (hold = json_array_get(json_get(c->local, key), k)); k++) {
-				if (json_is_true(json_get(hold, "expected")) != c->finds_exempt || row->exempt ||
+				if (json_is_true(json_get(hold, "expected")) != c->finds_exempt || row->exempt == ALL_LABS ||
 				    !still_holds(c, hold, row, person))
 					continue;
-				report_stored_hold(c, hold, hold_member(c, row, i));
-				if (!c->finds_exempt)
-					list_hold(c, row, person, ALL_LABS, json_get(hold, "key") ? code_of(hold) : NULL,
-						json_text(hold, "problem"));
+				report_stored_hold(c, hold, member_name(c, row, i));
+				withhold(c, row, person, ALL_LABS, json_get(hold, "key") ? code_of(hold) : NULL,
+					c->finds_exempt ? NULL : json_text(hold, "problem"));
 			}
 		}
 }
@@ -757,12 +761,15 @@ static void find_exempt_rows(struct checker *c)
 	check_rules(c);
 	c->finds_exempt = false;
 	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
-		row->exempt = row->members_n > 0;
+		uint64_t exempt = c->named, ungraded = 0;
 		for (size_t i = 0; i < row->members_n; i++)
-			row->exempt &= json_get(identity_person(row->identity, i), "held") != NULL;
-		for (size_t i = 0; row->exempt && p && i < p->n; i++)
-			row->exempt = p->target[i].row != row || p->target[i].held;
-		row->fails_run &= !row->exempt;
+			exempt &= c->results->withheld[row->member[i]];
+		for (size_t i = 0; p && i < p->n; i++)
+			exempt = p->target[i].row != row || p->target[i].held ? exempt : 0;
+		for (size_t lab = 0; lab < c->term->labs_n; lab++)
+			ungraded |= row->student->lab[lab].problem || row->student->lab[lab].ungraded ? LAB_BIT(lab) : 0;
+		row->fails_run &= (ungraded & c->named & ~exempt) != 0;
+		row->exempt = exempt == c->named ? ALL_LABS : exempt;
 	}
 }
 
@@ -798,6 +805,8 @@ int export_check_run(struct export_check *check, struct class_results *r, struct
 	if (gradebook_begin(t->ledger.book, e) == 0 && confirmations_load(&c.confirmations, e) == 0)
 		c.local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
 	c.failed = !c.local;
+	c.spans_worksheets = score_tables_span_worksheets(t);
+	c.named = semester_named_labs(t);
 	find_exempt_rows(&c);
 	if (!c.failed)
 		check_pending(&c);

@@ -4,9 +4,7 @@
 
 #include "push_plan.h"
 
-/* A set of labs has a bit for each position in the term. */
 static_assert(SEMESTER_LABS_MAX <= 64, "a set of labs must fit 64 bits");
-#define LAB_BIT(lab) ((uint64_t)1 << (lab))
 
 struct recall {
 	struct export_check *check;
@@ -85,15 +83,6 @@ static bool note_hold(struct semester *t, const struct score_hold *h)
 	return true;
 }
 
-/* An export of several labs must not include a score that is held back from the export of one. */
-static void withhold(struct recall *r, size_t student, const char *reason)
-{
-	const char *name = r->results->row_name[student];
-	for (struct student_result *row = r->results->student; row < r->results->student + r->results->n; row++)
-		if (row->who == name)
-			row->held = arena_printf(&r->results->arena, "%s", reason);
-}
-
 static void report(struct recall *r, const struct export_check *other, uint64_t labs, const char *list)
 {
 	struct arena *a = &r->results->arena;
@@ -103,8 +92,8 @@ static void report(struct recall *r, const struct export_check *other, uint64_t 
 		bool is_own = r->own & LAB_BIT(h->lab);
 		if ((is_own && !is_part) || !note_hold(r->term, h))
 			continue;
-		if (is_own)
-			withhold(r, h->student, h->reason);
+		if (is_own) /* a total must not include a score that is held back from the export of its lab */
+			r->results->row_of[h->student]->held = true;
 		f.fails |= is_own || (r->check->is_merge && strcmp(h->code, MERGE_CONFLICT) == 0);
 		file_list_add(a, &f.students,
 			arena_printf(a, "%s (%s)", semester_student_label(r->term, &r->term->student[h->student]), h->code));
@@ -132,6 +121,8 @@ static int check_export(struct recall *r, uint64_t labs, struct err *e)
 	int rc = export_check_run(&other, &rows, e);
 	if (rc == 0)
 		report(r, &other, labs, list);
+	for (size_t i = 0; i < t->students_n && (labs & r->own) == labs; i++)
+		r->results->withheld[i] |= rows.withheld[i];
 	class_results_done(&rows);
 	return rc;
 }
@@ -165,8 +156,7 @@ int open_holds_find(struct export_check *check, struct class_results *results, s
 		return 0;
 	struct recall r = { .check = check, .results = results, .term = t, .visited = semester_own(t, json_object()),
 		.local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e)) };
-	for (size_t lab = 0; lab < t->labs_n; lab++)
-		r.own |= t->lab[lab].named ? LAB_BIT(lab) : 0;
+	r.own = semester_named_labs(t);
 	const json_t *named = t->named;
 	json_t *warnings = t->warnings;
 	t->warnings = semester_own(t, json_array());

@@ -430,7 +430,7 @@ static int remove_from_term(struct semester *t, const char *name, json_t *inputs
 	const struct student *s = rc == 0 ? semester_need_student(t, name, e) : NULL;
 	if (s) {
 		r.student = (size_t)(s - t->student);
-		r.row = r.student < listed ? rows.row_name[r.student] : NULL;
+		r.row = r.student < listed && rows.row_of[r.student] ? rows.row_of[r.student]->who : NULL;
 		r.traces = student_traces(t, s);
 		keep_own_names(&r);
 		rc = clean_records(&r, e) != 0 || clean_cache(&r, e) != 0 || clean_files(&r, &rows, e) != 0 ? -1 :
