@@ -28,7 +28,7 @@ USERS, POINTS, OTHER_LINES_MAX = list(range(101, 109)), 10, 15
 EVENTS = ("drop", "late join", "unused extension", "used extension", "late policy", "missing policy", "other title",
           "no roster", "excuse", "entered score")
 TITLE, SPELLINGS = "Lab 1: Echo", ["Lab 1: Echo", "LAB 1 : echo", "Lab 1\N{FULLWIDTH COLON}Echo"]
-SCORE_LINE = re.compile(r"  \S.* of \d+ points$|      one: |  \S.*: one from ")
+SCORE_LINE = re.compile(r"  \S.* of \d+ points for this attempt$|      one: |  \S.*: one from ")
 
 
 class Step(NamedTuple):
