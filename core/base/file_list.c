@@ -17,7 +17,7 @@ void file_list_add(struct arena *a, struct file_list *list, const char *path)
 	list->path[list->n++] = arena_printf(a, "%s", path);
 }
 
-static struct file_list sorted(struct file_list list)
+struct file_list file_list_sorted(struct file_list list)
 {
 	if (list.n)
 		qsort(list.path, list.n, sizeof *list.path, compare_string);
@@ -34,7 +34,7 @@ struct file_list file_list_tree(struct arena *a, const char *folder)
 			file_list_add(a, &list, f->fts_path + strlen(roots[0]) + 1);
 	if (tree)
 		fts_close(tree);
-	return sorted(list);
+	return file_list_sorted(list);
 }
 
 struct file_list file_list_entries(struct arena *a, const char *folder)
@@ -46,7 +46,7 @@ struct file_list file_list_entries(struct arena *a, const char *folder)
 			file_list_add(a, &list, entry->d_name);
 	if (dir)
 		closedir(dir);
-	return sorted(list);
+	return file_list_sorted(list);
 }
 
 const char *file_tree_digest(struct arena *a, const char *folder)

@@ -10,6 +10,7 @@ struct file_list {
 };
 
 void file_list_add(struct arena *, struct file_list *, const char *path);
+struct file_list file_list_sorted(struct file_list);
 /* The regular files at any depth, relative to `folder`. Symbolic links are not followed. */
 struct file_list file_list_tree(struct arena *, const char *folder);
 /* The direct entries of a folder, except hidden ones and those that an operating system adds. */

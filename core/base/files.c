@@ -31,6 +31,12 @@ bool file_is_folder(const char *path)
 	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
 }
 
+bool file_is_link(const char *path)
+{
+	struct stat st;
+	return lstat(path, &st) == 0 && S_ISLNK(st.st_mode);
+}
+
 char *file_free_name(const char *path, const char *suffix)
 {
 	char *name = xasprintf("%s%s", path, suffix);

@@ -8,6 +8,7 @@
 bool file_exists(const char *path);
 bool file_exists_in(const char *folder, const char *name);
 bool file_is_folder(const char *path);
+bool file_is_link(const char *path);
 /* The first free name of PATH.old, PATH.old2 and so on, if the suffix is ".old". Owned by the caller. */
 char *file_free_name(const char *path, const char *suffix);
 /* Appends all of a file of at most limit bytes. */

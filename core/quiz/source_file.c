@@ -150,6 +150,17 @@ int source_function_of(const struct source_file *f, int line, bool *in_loop)
 
 /* --- the lab's files --- */
 
+/* A link may lead out of the copy, or to a file that is listed under another name. */
+static bool is_new_file(struct arena *a, const struct source_files *all, const char *copy, const char *path)
+{
+	char *real = realpath(path_join(a, copy, path), NULL);
+	bool is_new = real && path_is_within(real, copy);
+	for (size_t i = 0; is_new && i < all->n; i++)
+		is_new = !path_same_file(real, path_join(a, copy, all->file[i].path));
+	free(real);
+	return is_new;
+}
+
 static void add_file(struct arena *a, struct source_files *all, const char *copy, const char *path)
 {
 	struct source_file f = { .path = path };
@@ -196,16 +207,18 @@ struct source_files source_files_of_lab(struct arena *a, const struct workspace 
 	const char *copy)
 {
 	struct source_files all = { 0 };
-	struct file_list tree = file_list_tree(a, copy);
+	struct file_list tree = source_tree_list(a, copy);
 	char *main_file = lab_main_file(w, lab), *folder = lab_code_folder(w, lab->id);
+	file_list_add(a, &tree, main_file); /* it may be in a folder such as bin/ */
 	for (int imports = 0; imports < 2; imports++)
 		for (size_t i = 0; i < tree.n; i++) {
 			const char *path = tree.path[i];
-			if (*path == '.' || !path_is_own_source(path) || code_mentions(slice_of(path_name(path)), "test"))
+			if (!path_is_own_source(path) || code_mentions(slice_of(path_name(path)), "test"))
 				continue;
 			bool is_own = strcmp(path, main_file) == 0 ||
 				(slice_starts_with(slice_of(path), folder) && path[strlen(folder)] == '/');
-			if (imports ? !is_own && is_imported(a, &all, path) : is_own)
+			bool is_wanted = imports ? !is_own && is_imported(a, &all, path) : is_own;
+			if (is_wanted && is_new_file(a, &all, copy, path))
 				add_file(a, &all, copy, path);
 		}
 	free(folder);

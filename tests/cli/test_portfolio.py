@@ -91,6 +91,33 @@ class Changed(Workspace):
                     file.write_bytes(file.read_bytes().replace(b"\n", b"\r\n"))
                 self.assertEqual(json.loads(self.dlab("test --changed --json -", cwd=language))["labs"], [])
 
+    def test_code_behind_a_link_is_tested(self):
+        def link(path, target):
+            target.parent.mkdir(exist_ok=True)
+            path.rename(target)
+            path.symlink_to(target.resolve())
+
+        for language in LANGUAGES:
+            for shape in "file", "folder", "file in a linked subfolder", "file that is missing":
+                with self.subTest(f"{language}: {shape}"):
+                    name = f"{language} {shape}"
+                    self.dlab("new", name, "--lang", language, "--main-path")
+                    config = json.loads(Path(name, "dlab.json").read_text())
+                    config["labs"] = {"echo": config["labs"]["echo"]}
+                    Path(name, "dlab.json").write_text(json.dumps(config))
+                    [folder] = (path for path in Path(name).rglob("echo") if path.is_dir())
+                    [source] = (path for path in folder.rglob("*.*") if path.suffix != ".toml")
+                    if "subfolder" in shape:
+                        Path(folder, "more").mkdir()
+                        Path(folder, "more", source.name).write_text("my code")
+                        link(folder / "more", Path("elsewhere", name))
+                    else:
+                        link(folder if shape == "folder" else source, Path("elsewhere", name))
+                    if "missing" in shape:
+                        Path("elsewhere", name).unlink()
+                    report = self.dlab("test --changed --json -", cwd=name, status=1, env={"PATH": "/nowhere"})
+                    self.assertEqual([lab["lab"] for lab in json.loads(report)["labs"]], ["echo"])
+
     def test_a_clone_gets_its_points_and_then_must_keep_them(self):
         self.finish_echo_in_a_course()
         self.assertEqual(self.changed(), {"echo": "passed"})

@@ -49,7 +49,9 @@ int lab_is_changed(const struct workspace *w, const struct lab *lab, struct err 
 	char *folder = language_lab_folder(language, w->root, lab->id);
 	char *file = language_fill(language->starter, lab->id, "");
 	json_t *usual = language_entry(language, lab->id, file), *own = identical_files_hash_all(folder);
-	bool is_changed = !names_same_file(json_get(usual, "run"), json_get(entry, "run")) ||
+	char *main_file = xasprintf("%s/%s/%s", folder, language->sources ? language->sources : ".", file);
+	bool is_link = file_is_link(folder) || file_is_link(main_file); /* in a clone, it may lead nowhere */
+	bool is_changed = is_link || !names_same_file(json_get(usual, "run"), json_get(entry, "run")) ||
 		!names_same_file(json_get(usual, "build"), json_get(entry, "build"));
 	for (void *i = json_object_iter(own); i; i = json_object_iter_next(own, i))
 		is_changed |= !identical_files_is_from_dlab(starters, json_object_iter_key(i));
@@ -58,6 +60,7 @@ int lab_is_changed(const struct workspace *w, const struct lab *lab, struct err 
 	json_decref(own);
 	free(folder);
 	free(file);
+	free(main_file);
 	return is_changed;
 }
 

@@ -6,6 +6,7 @@
 #include "files.h"
 #include "language_table.h"
 #include "locate.h"
+#include "source_tree.h"
 
 enum { FILE_BYTES = 1 << 20, HASH_DIGITS = 16, RELEASED_DIGITS = 8, NAMES_SHOWN = 4 };
 
@@ -75,7 +76,7 @@ json_t *identical_files_hash_all(const char *folder)
 	struct arena a;
 	json_t *hashes = json_object();
 	arena_init(&a);
-	const struct file_list files = file_list_tree(&a, folder);
+	const struct file_list files = source_tree_list(&a, folder);
 	for (size_t i = 0; i < files.n; i++) {
 		const char *hash = path_is_source(files.path[i]) ? hash_of(&a, folder, files.path[i]) : NULL;
 		if (hash)

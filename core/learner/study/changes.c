@@ -1,7 +1,5 @@
 #include "changes.h"
 
-#include <dirent.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -10,7 +8,6 @@
 #include "files.h"
 
 enum {
-	DEPTH_MAX = 12,
 	READ_BYTES_MAX = 1 << 20,
 	FOCUS_PAUSE_MS = 150,
 	TREE_PAUSE_MS = 700,
@@ -34,21 +31,6 @@ struct scan {
 	json_t *changed;   /* NULL in the first scan */
 };
 
-/* These are not part of a node's source. */
-static bool is_left_out(const char *name, bool folder)
-{
-	static const char *const folders[] = { "bin", "build", "target", "node_modules", "__pycache__", "venv" };
-	static const char *const ends[] = { "~", ".o", ".pyc", ".tmp", ".swp", "#", ".md", "dlab-screen.txt",
-		"Cargo.lock" };
-	for (size_t i = 0; i < ARRAY_LEN(folders); i++)
-		if (folder && strcmp(name, folders[i]) == 0)
-			return true;
-	for (size_t i = 0; i < ARRAY_LEN(ends); i++)
-		if (!folder && slice_ends_with(slice_of(name), ends[i]))
-			return true;
-	return name[0] == '.' || strcmp(name, "4913") == 0; /* vim looks with that file whether it may write */
-}
-
 static char *join(const char *folder, const char *name)
 {
 	return xasprintf("%s%s%s", folder, *folder ? "/" : "", name);
@@ -71,8 +53,9 @@ static bool has_new_contents(struct changes *c, const char *path)
 	return is_new;
 }
 
-static void compare_file(struct scan *s, const char *path, const struct stat *st)
+static void compare_file(void *scan, const char *path, const struct stat *st)
 {
+	struct scan *s = scan;
 	const int64_t facts[] = { st->st_size, st->st_mtim.tv_sec, st->st_mtim.tv_nsec };
 	json_t *stamp = json_integer((json_int_t)hash_bytes(0, facts, sizeof facts));
 	bool changed = s->changed && !json_equal(stamp, json_object_get(s->changes->stamps, path));
@@ -82,38 +65,6 @@ static void compare_file(struct scan *s, const char *path, const struct stat *st
 		changed |= has_new_contents(s->changes, path);
 	if (changed)
 		json_object_set_new_nocheck(s->changed, path, json_true());
-}
-
-/* A link to a folder is not followed. */
-static bool is_subfolder(DIR *dir, const struct dirent *entry)
-{
-	struct stat st;
-	if (entry->d_type != DT_UNKNOWN)
-		return entry->d_type == DT_DIR;
-	return fstatat(dirfd(dir), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(st.st_mode);
-}
-
-/* Descends at most `depth` levels. A folder that is gone or unreadable counts as empty. */
-static void scan_files(struct scan *s, const char *folder, int depth)
-{
-	char *full = join(s->changes->root, folder);
-	DIR *dir = opendir(full);
-	free(full);
-	if (!dir)
-		return;
-	for (const struct dirent *entry; (entry = readdir(dir));) {
-		bool is_folder = is_subfolder(dir, entry);
-		if ((is_folder && depth == 0) || is_left_out(entry->d_name, is_folder))
-			continue;
-		struct stat st;
-		char *path = join(folder, entry->d_name);
-		if (is_folder)
-			scan_files(s, path, depth - 1);
-		else if (fstatat(dirfd(dir), entry->d_name, &st, 0) == 0 && S_ISREG(st.st_mode))
-			compare_file(s, path, &st);
-		free(path);
-	}
-	closedir(dir);
 }
 
 static int64_t thread_cpu_ns(void)
@@ -127,7 +78,7 @@ static int64_t thread_cpu_ns(void)
 static int64_t scan_folder_paced(struct scan *s, const char *folder, int least_pause_ms)
 {
 	int64_t began_ns = clock_ns(), cpu_ns = thread_cpu_ns();
-	scan_files(s, folder, DEPTH_MAX);
+	source_tree_walk(s->changes->root, folder, compare_file, s);
 	int for_cpu_ms = (int)(PAUSE_PER_CPU_TIME * (thread_cpu_ns() - cpu_ns) / NS_PER_MS);
 	int for_wall_ms = (int)(PAUSE_PER_WALL_TIME * (clock_ns() - began_ns) / NS_PER_MS);
 	int pause_ms = int_max(least_pause_ms, int_max(for_cpu_ms, int_min(for_wall_ms, SLOW_PAUSE_MAX_MS)));

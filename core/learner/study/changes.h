@@ -1,12 +1,13 @@
 /* changes.h - which files of a folder, and of the folders in it, are saved. It compares the files periodically,
  * because the shared folders of containers and virtual machines often send no file-change events.
  *
- * An editor writes a file, or writes another one and renames it: both count. What is hidden, what editors leave beside
- * a file, and what a build makes (bin/, target/, *.o) does not. */
+ * An editor writes a file, or writes another one and renames it: both count. Only the files of source_tree.h are
+ * compared. */
 #ifndef DLAB_CHANGES_H
 #define DLAB_CHANGES_H
 
 #include "lab.h"
+#include "source_tree.h"
 #include "workspace.h"
 
 struct changes;
@@ -30,8 +31,6 @@ char *lab_code_folder(const struct workspace *, const char *lab);
 char *lab_main_file(const struct workspace *, const struct lab *);
 /* The lab whose folder holds the file. NULL for a shared file, such as the SDK. */
 const struct lab *lab_of_file(const struct workspace *, const char *path);
-/* Whether its name is that of source code or of a build configuration. */
-bool is_source_file(const char *path);
 bool lab_awaits_first_go_build(const struct workspace *, const struct lab *);
 
 /* --- stale_build.c: makes a build follow the contents of the sources, whatever their timestamps are.

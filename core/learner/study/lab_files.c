@@ -7,18 +7,6 @@
 #include "language.h"
 #include "rebuild.h"
 
-bool is_source_file(const char *path)
-{
-	static const char *const endings[] = { ".py", ".c", ".h", ".go", ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts",
-		".java", ".rs", ".cc", ".cpp", ".hpp", ".cs", ".kt", ".scala", ".clj", ".rb", ".pl", ".lua", ".php", ".sh",
-		".ex", ".exs", ".erl", ".hs", ".ml", ".zig", ".swift", ".mk", "Makefile", "Cargo.toml", "dlab.json" };
-	size_t n = strlen(path);
-	for (size_t i = 0; i < ARRAY_LEN(endings); i++)
-		if (n >= strlen(endings[i]) && strcmp(path + n - strlen(endings[i]), endings[i]) == 0)
-			return true;
-	return false;
-}
-
 static const struct language *language_of(const struct workspace *w)
 {
 	return language_in_workspace(json_get_string(w->doc, "language", ""), w->root, w->doc);
