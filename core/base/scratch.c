@@ -10,9 +10,22 @@ static const char memory[] = "/dev/shm", disk[] = "/tmp";
 /* In a container /dev/shm often has 64 MB, too little for many runs. */
 static const unsigned long long ROOM_LEAST = 256ull << 20;
 
-static const char *chosen(void)
+static const char *replacement;
+
+void scratch_choose_folder(const char *path)
+{
+	replacement = path;
+}
+
+const char *scratch_folder_for_programs(void)
 {
 	const char *tmp = getenv("TMPDIR");
+	return tmp && *tmp ? tmp : disk;
+}
+
+static const char *chosen(void)
+{
+	const char *tmp = replacement ? replacement : getenv("TMPDIR");
 	return tmp && *tmp == '/' ? tmp : NULL;
 }
 

@@ -11,6 +11,10 @@ enum { SCRATCH_PLACES = 2 };
 
 /* Borrowed from the environment, or static. */
 const char *scratch_folder(void);
+/* Replaces that folder for this process. The path is borrowed for good. */
+void scratch_choose_folder(const char *path);
+/* For builds: $TMPDIR or /tmp, because /dev/shm often forbids running programs. */
+const char *scratch_folder_for_programs(void);
 /* Every folder that runs with this environment may have used, for those who clean; ended by NULL. */
 void scratch_places(const char *place[SCRATCH_PLACES + 1]);
 

@@ -14,6 +14,7 @@
 #include "quiz.h"
 #include "scenario_test.h"
 #include "text.h"
+#include "write_confinement.h"
 
 enum { CODE_ROWS = 40, SHEET_BYTES_MAX = 1 << 22 };
 
@@ -56,6 +57,9 @@ static int find_questions(void *ctx, const struct workspace *w, struct err *e)
 {
 	struct section *s = ctx;
 	struct quiz quiz;
+	struct locked_folder writable = { 0 };
+	if (s->grading->box == BOX_NONE && confinement_is_available() && confinement_begin(&writable, e) != 0)
+		return -1;
 	int rc = quiz_find(&quiz, &(struct quiz_request){ .workspace = w, .lab = &s->lab, .folder = s->folder,
 		.box = s->grading->box == BOX_OWN, .strangers = s->grading->box == BOX_USER, .skips_failed_tests = true }, e);
 	for (; rc == 0 && s->questions < quiz.n; s->questions++)
@@ -63,6 +67,7 @@ static int find_questions(void *ctx, const struct workspace *w, struct err *e)
 	if (rc == 0 && !quiz.n)
 		err_set(e, "none of the %zu changes that dlab tried broke a safety rule only under faults", quiz.tried);
 	quiz_done(&quiz);
+	confinement_end(&writable);
 	return rc;
 }
 

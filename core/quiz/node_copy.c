@@ -13,24 +13,21 @@
 #include "compare.h"
 #include "file_list.h"
 #include "files.h"
+#include "scratch.h"
 #include "stranger.h"
+#include "subprocess.h"
+#include "write_confinement.h"
 
-enum { FILE_BYTES_MAX = 64 << 20 };
+/* Code that a link brings into the workspace is copied here, under its absolute path. */
+#define LINKED_FOLDER "/.linked"
 
-static int copy_tree(const char *from, const char *to, const char *own_folder, struct err *);
+enum { FILE_BYTES_MAX = 16 << 20, LINKED_FILE_BYTES_MAX = 1 << 20 };
 
-/* A symbolic link stays one, so nothing from outside the workspace enters the sandbox. */
-static int copy_entry(const char *from, const char *to, const char *own_folder, struct err *e)
+static int copy_file(const char *from, const char *to, off_t limit, struct err *e)
 {
-	char target[PATH_MAX] = "";
 	struct stat st;
-	if (lstat(from, &st) != 0 || path_same_file(from, own_folder))
-		return 0;
-	if (S_ISDIR(st.st_mode))
-		return copy_tree(from, to, own_folder, e);
-	if (readlink(from, target, sizeof target - 1) > 0)
-		return symlink(target, to) == 0 ? 0 : err_errno(e, "cannot create %s", to);
-	if (!S_ISREG(st.st_mode) || st.st_size > FILE_BYTES_MAX || access(from, R_OK) != 0)
+	if (stat(from, &st) != 0 || !S_ISREG(st.st_mode) || st.st_size > limit || access(from, R_OK) != 0 ||
+		file_exists(to))
 		return 0;
 	int rc = file_copy_new(from, to, e);
 	if (!is_source_file(to)) /* so that whatever was built from the sources is built again */
@@ -38,17 +35,58 @@ static int copy_entry(const char *from, const char *to, const char *own_folder, 
 	return rc;
 }
 
-static int copy_tree(const char *from, const char *to, const char *own_folder, struct err *e)
+/* A linked file may import the code beside it, so that is copied too. */
+static int copy_linked_code(struct node_copy *c, struct arena *a, const char *link, const char *real, struct err *e)
+{
+	bool is_folder = file_is_folder(real);
+	const char *folder = is_folder ? real : path_parent(a, real);
+	struct file_list files = is_folder ? source_tree_list(a, link) : file_list_entries(a, folder);
+	int rc = 0;
+	for (size_t i = 0; i < files.n && rc == 0; i++) {
+		const char *from = path_join(a, folder, files.path[i]);
+		if (is_folder || is_source_file(from))
+			rc = copy_file(from, arena_printf(a, "%s" LINKED_FOLDER "%s", c->cwd, from), LINKED_FILE_BYTES_MAX, e);
+	}
+	return rc;
+}
+
+/* A link stays one, because some languages look for modules beside its target. If it leads to code, it now leads to
+ * the copy of that code. */
+static int copy_link(struct node_copy *c, struct arena *a, const char *from, const char *to, struct err *e)
+{
+	const char *root = c->request->workspace->root;
+	char *real = realpath(from, NULL), *target = real, unresolved[PATH_MAX] = "";
+	bool is_code = file_is_folder(from) ? !source_tree_omits(path_name(from), true) : is_source_file(from);
+	int rc = 0;
+	if (!real) { /* the build may create its target */
+		rc = readlink(from, unresolved, sizeof unresolved - 1) > 0 ? 0 : err_errno(e, "cannot read %s", from);
+		target = unresolved;
+	} else if (path_is_within(real, root)) {
+		target = arena_printf(a, "%s%s", c->cwd, real + strlen(root));
+	} else if (is_code && c->request->follows_links) {
+		target = arena_printf(a, "%s" LINKED_FOLDER "%s", c->cwd, real);
+		rc = copy_linked_code(c, a, from, real, e);
+	}
+	if (rc == 0 && symlink(target, to) != 0)
+		rc = err_errno(e, "cannot create %s", to);
+	free(real);
+	return rc;
+}
+
+static int copy_tree(struct node_copy *c, struct arena *a, const char *from, const char *to, struct err *e)
 {
 	DIR *folder = opendir(from);
 	int rc = folder_make(to, e);
 	for (struct dirent *x; folder && rc == 0 && (x = readdir(folder));) {
-		if (word_in(x->d_name, ". .. .git .dlab __pycache__ target"))
+		const char *source = path_join(a, from, x->d_name), *copy = path_join(a, to, x->d_name);
+		if (word_in(x->d_name, ". .. .git .dlab __pycache__ target") || locked_folder_is_marked(source))
 			continue;
-		char *source = xasprintf("%s/%s", from, x->d_name), *copy = xasprintf("%s/%s", to, x->d_name);
-		rc = copy_entry(source, copy, own_folder, e);
-		free(source);
-		free(copy);
+		if (file_is_link(source))
+			rc = copy_link(c, a, source, copy, e);
+		else if (file_is_folder(source))
+			rc = copy_tree(c, a, source, copy, e);
+		else
+			rc = copy_file(source, copy, FILE_BYTES_MAX, e);
 	}
 	if (folder)
 		closedir(folder);
@@ -57,17 +95,18 @@ static int copy_tree(const char *from, const char *to, const char *own_folder, s
 
 int node_copy_open(struct node_copy *c, const struct quiz_request *request, struct err *e)
 {
-	const char *parent = getenv("TMPDIR");
+	struct arena paths = { 0 };
 	*c = (struct node_copy){ .request = request };
-	if (locked_folder_open(&c->folder, parent && *parent ? parent : "/tmp", e) != 0)
+	if (locked_folder_open(&c->folder, confinement_folder() ? confinement_folder() : scratch_folder_for_programs(),
+		e) != 0)
 		return -1;
 	locked_folder_remove_on_exit(&c->folder);
-	char *real = realpath(c->folder.path, NULL);
-	c->cwd = xasprintf("%s/workspace", real ? real : c->folder.path);
-	free(real);
+	c->cwd = xasprintf("%s/workspace", c->folder.path);
 	if (request->strangers)
 		chmod(c->folder.path, 0711);
-	return copy_tree(request->workspace->root, c->cwd, c->folder.path, e);
+	int rc = copy_tree(c, &paths, request->workspace->root, c->cwd, e);
+	arena_done(&paths);
+	return rc;
 }
 
 /* An untrusted build may have replaced a folder with a link that leads out of the copy. */
@@ -77,13 +116,14 @@ int node_copy_write(struct node_copy *c, const char *file, struct slice text, st
 	char *path = xasprintf("%s/%s", c->cwd, file), *real = realpath(path, NULL);
 	char *bytecode = xasprintf("%.*s/__pycache__", (int)(strrchr(path, '/') - path), path);
 	node_copy_rest(c);
-	int rc = real && strcmp(real, path) == 0 ? file_replace(path, text, e) : err_set(e, "the build has moved %s", file);
+	int rc = real && path_is_within(real, c->cwd) ? file_replace(real, text, e) :
+		err_set(e, "the build has moved %s", file);
 	if (rc == 0) {
 		tree_remove(bytecode, &(struct err){ "" });
 		clock_gettime(CLOCK_REALTIME, &times[0]); /* the file system's clock may not have moved since the last build */
 		times[1] = times[0];
-		utimensat(AT_FDCWD, path, times, 0);
-		chmod(path, 0755); /* a script may be the command */
+		utimensat(AT_FDCWD, real, times, 0);
+		chmod(real, 0755); /* a script may be the command */
 	}
 	free(bytecode);
 	free(real);
@@ -103,6 +143,15 @@ int node_copy_write_line(struct node_copy *c, const char *file, const char *orig
 	return rc;
 }
 
+/* A run_command (workspace.h). It forks, because the quiz itself must stay free to save an attack in the workspace. */
+static int build_unboxed(const void *none, const char *folder, char *const *argv, struct err *e)
+{
+	pid_t pid = subprocess_fork_worker(SIGTERM);
+	if (pid == 0)
+		_exit(confinement_enter(NULL, e) != 0 || command_run(none, folder, argv, e) != 0);
+	return pid < 0 ? err_errno(e, "cannot start the build") : subprocess_wait(pid);
+}
+
 /* A run_command (workspace.h) without output. The starter's Makefile takes CFLAGS from the environment, and the
  * optimizer would take most of the search's time. */
 static int build_quietly(const void *ctx, const char *folder, char *const *argv, struct err *e)
@@ -114,7 +163,9 @@ static int build_quietly(const void *ctx, const char *folder, char *const *argv,
 	buf_add(&words, (char *[]){ env, flags }, 2 * sizeof *argv);
 	for (char *const *word = argv; word == argv || word[-1]; word++)
 		buf_add(&words, word, sizeof *word);
-	run_command *run = request->box ? box_build : request->strangers ? stranger_build : command_run;
+	run_command *run = request->strangers ? stranger_build : build_unboxed;
+	if (request->box)
+		run = box_build;
 	fflush(NULL);
 	int out = dup(STDOUT_FILENO), err = dup(STDERR_FILENO), quiet = open("/dev/null", O_WRONLY | O_CLOEXEC);
 	dup2(quiet, STDOUT_FILENO);

@@ -1,12 +1,18 @@
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "catalogue.h"
 #include "changes.h"
 #include "file_list.h"
 #include "files.h"
+#include "out_of_memory.h"
 #include "search.h"
+#include "subprocess.h"
+#include "write_confinement.h"
 
 enum { MEMORY_BYTES_MAX = 4 << 20 };
 
@@ -91,6 +97,52 @@ static int remember(const struct quiz *quiz, const char *path, const char *versi
 	return rc;
 }
 
+static int search_and_remember(struct question_search *s, const char *path, const char *version)
+{
+	search_questions(s);
+	if (s->request->stop && *s->request->stop)
+		return 0;
+	if (s->has_failed)
+		return -1;
+	return s->quiz->failed_test ? 0 : remember(s->quiz, path, version, s->err);
+}
+
+/* What a search in another process reports. It passes on the questions by remembering them. */
+struct search_outcome {
+	int rc;
+	const char *failed_test; /* the lab's tests have the same addresses in both processes */
+	bool fails_to_build;
+	struct err err;
+};
+
+/* Confinement cannot be undone, so the search gets a process of its own. */
+static int search_confined(struct question_search *s, const char *path, const char *version)
+{
+	struct search_outcome *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (shared == MAP_FAILED)
+		out_of_memory();
+	shared->rc = err_set(&shared->err, "the search for questions could not be finished");
+	fflush(NULL);
+	pid_t pid = subprocess_fork_worker(SIGTERM);
+	if (pid == 0) {
+		int rc = confinement_enter(s->request->folder, s->err) == 0 ? search_and_remember(s, path, version) : -1;
+		*shared = (struct search_outcome){ rc, s->quiz->failed_test, s->quiz->fails_to_build, *s->err };
+		node_copy_rest(&s->changed);
+		node_copy_close(&s->real);
+		_exit(0);
+	}
+	while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR)
+		if (s->request->stop && *s->request->stop)
+			kill(pid, SIGTERM);
+	int rc = shared->rc;
+	s->quiz->failed_test = shared->failed_test;
+	s->quiz->fails_to_build = shared->fails_to_build;
+	*s->err = shared->err;
+	munmap(shared, sizeof *shared);
+	recall(s->quiz, s->request, path, version);
+	return rc;
+}
+
 static int recall_or_search(struct question_search *s, struct err *e)
 {
 	const struct quiz_request *r = s->request;
@@ -103,10 +155,7 @@ static int recall_or_search(struct question_search *s, struct err *e)
 	if (quiz->is_remembered)
 		return 0;
 	remove(path); /* the search replaces the runs that it names */
-	search_questions(s);
-	if (r->stop && *r->stop)
-		return 0;
-	return s->has_failed ? -1 : quiz->failed_test ? 0 : remember(quiz, path, version, e);
+	return (confinement_folder() ? search_confined : search_and_remember)(s, path, version);
 }
 
 int quiz_find(struct quiz *quiz, const struct quiz_request *r, struct err *e)

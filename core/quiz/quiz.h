@@ -50,6 +50,7 @@ struct quiz_request {
 	const struct lab *lab;             /* its tests are used, so it may be a course's view of a lab */
 	const char *folder;                /* where the questions and their runs are remembered; it is created */
 	bool box, strangers;               /* as in run_spec, and for the builds too */
+	bool follows_links;                /* out of the workspace; only for the user's own code */
 	bool skips_failed_tests;           /* a node that passes only some tests gets questions from those */
 	unsigned budget;                   /* in percent of QUIZ_FULL_BUDGET's runs; 0: the full budget */
 	const volatile sig_atomic_t *stop; /* the search ends when it is set, and remembers nothing; or NULL */
@@ -58,7 +59,8 @@ struct quiz_request {
 	void *ctx;
 };
 
-/* 0, also if it finds no question; -1 and an error, as when the node does not build. Call quiz_done in any case. */
+/* 0, also if it finds no question; -1 and an error, as when the node does not build. Call quiz_done in any case.
+ * Without `box` or `strangers`, call confinement_begin (write_confinement.h) first, if it is available. */
 int quiz_find(struct quiz *, const struct quiz_request *, struct err *);
 void quiz_done(struct quiz *);
 

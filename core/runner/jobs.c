@@ -21,6 +21,7 @@
 #include "phase_log.h"
 #include "reruns.h"
 #include "subprocess.h"
+#include "write_confinement.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
 
@@ -343,11 +344,17 @@ static void make_marker(char *out, size_t n, int worker)
 	snprintf(out, n, "%07ld-%03d-%016llx", (long)getpid(), worker, (unsigned long long)clock_ns());
 }
 
+/* Every process that runs nodes begins here, so a quiz's changed node is confined whichever command starts it. */
+static struct guard *prepare_for_nodes(const char *marker, struct err *e)
+{
+	return confinement_enter(NULL, e) == 0 ? guard_start(marker, e) : NULL;
+}
+
 static struct worker *open_worker(int number, int core, struct err *e)
 {
 	struct worker *w = xcalloc(1, sizeof *w);
 	make_marker(w->marker, sizeof w->marker, number);
-	w->guard = guard_start(w->marker, e);
+	w->guard = prepare_for_nodes(w->marker, e);
 	if (!w->guard) {
 		free(w);
 		return NULL;
@@ -395,7 +402,7 @@ int jobs_run_one(struct run_spec *spec, struct result *r, struct err *e,
 	char marker[64];
 	make_marker(marker, sizeof marker, 0);
 	*r = (struct result){ .verdict = VERDICT_WORLD };
-	struct guard *guard = guard_start(marker, e);
+	struct guard *guard = prepare_for_nodes(marker, e);
 	if (!guard)
 		return -1;
 	spec->marker = marker;

@@ -1,6 +1,7 @@
 /* vtime_sockets.c - sockets of the simulated network (net.h): how a program gets one, and gives it an address. A
  * program that has no such network, and every other descriptor, is left to the kernel. */
 #include "vtime_in.h"
+#include "write_confinement.h"
 
 #ifdef VTIME_HERE
 
@@ -50,9 +51,14 @@ static int meet(struct vtime *v, struct thread *t, long fd, int type, uid_t user
 	struct sockaddr_un theirs = { .sun_family = AF_UNIX }, ours = theirs;
 	snprintf(theirs.sun_path, sizeof theirs.sun_path, "/tmp/.dlab-%d-%llx", (int)t->tid, (unsigned long long)clock_ns());
 	snprintf(ours.sun_path, sizeof ours.sun_path, "/proc/%d/root%.60s", (int)t->tid, theirs.sun_path);
+	bool is_abstract = confinement_folder(); /* /tmp is not writable then, but the program is on our network */
+	if (is_abstract) {
+		theirs.sun_path[0] = '\0';
+		ours = theirs;
+	}
 	int end = -1, door = socket(AF_UNIX, type | TYPE_FLAGS, 0);
 	if (door >= 0 && bind(door, (struct sockaddr *)&ours, sizeof ours) == 0) {
-		if (lchown(ours.sun_path, user, (gid_t)-1) == 0 && listen(door, 1) == 0 &&
+		if ((is_abstract || lchown(ours.sun_path, user, (gid_t)-1) == 0) && listen(door, 1) == 0 &&
 			GATE(v, t, SYS_connect, (uint64_t)fd, scratch_put(t, &theirs, sizeof theirs), sizeof theirs) == 0)
 			end = accept4(door, NULL, NULL, TYPE_FLAGS);
 		unlink(ours.sun_path);

@@ -7,6 +7,7 @@ import contextlib
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -15,8 +16,11 @@ import unittest
 from pathlib import Path
 
 from harness import DLAB, ROOT, SOAK, Case, dlab, main
+from restrictions import has_landlock, hide_sandbox, without
 from tmux_terminal import Terminal
+from waiting import eventually
 
+WITHOUT_SANDBOX = hide_sandbox()
 LAB = """lab: 1
 name: tally
 title: a counter on n1
@@ -251,6 +255,96 @@ class Quiz(Case):
         self.assertIn("found no code of tally", self.says("quiz tally", status=3))
 
 
+class Links(Case):
+    def test_linked_code_gives_the_same_questions_and_stays_unchanged(self):
+        make_workspace(self.folder / "plain")
+        expected = self.dlab("quiz tally --json", cwd="plain").stdout
+        links = {"inside": {"tally/node.py": "inside/old/node.txt", "shared": "inside/.library"},
+                 "outside": {"tally": "elsewhere/tally", "shared/disk.py": "elsewhere/disk.py"}}
+        for name, targets in links.items():
+            with self.subTest(name):
+                make_workspace(self.folder / name)
+                for link, target in targets.items():
+                    (self.folder / target).parent.mkdir(exist_ok=True)
+                    (self.folder / name / link).rename(self.folder / target)
+                    (self.folder / name / link).symlink_to(self.folder / target)
+                (self.folder / name / "loop").symlink_to(".")
+                before = contents(self.folder)
+                self.assertIn(expected[:expected.rindex("}")], self.dlab("quiz tally --json", cwd=name))
+                self.assertEqual(self.says("quiz tally", cwd=name, typed="h\nh\n" * 2).count("Solved: "), 2)
+                self.assertEqual(contents(self.folder), before)
+
+
+# Damages the files in a folder in every way that it can, if it runs in a copy of the workspace.
+VANDAL = """
+import contextlib, os
+if "workspace" in os.getcwd():
+    for action in (lambda: open(FOLDER + "/a", "w").close(), lambda: os.truncate(FOLDER + "/b", 0),
+                   lambda: os.remove(FOLDER + "/c"), lambda: os.rename(FOLDER + "/d", "stolen"),
+                   lambda: (os.link(FOLDER + "/e", "link"), open("link", "w").close()),
+                   lambda: os.mkdir(FOLDER + "/new"), lambda: open(FOLDER + "/../dlab.json", "a").write(" ")):
+        with contextlib.suppress(OSError):
+            action()
+"""
+
+
+@unittest.skipUnless(WITHOUT_SANDBOX is not None and has_landlock(), "needs Landlock, and a way to hide the sandbox")
+class WithoutSandbox(Case):
+    def setUp(self):
+        super().setUp()
+        self.work = self.folder / "lab"
+        self.env = {"TMPDIR": str(self.folder / "tmp")}
+        make_workspace(self.work)
+        for folder in self.folder / "tmp", self.work / "documents":
+            folder.mkdir()
+        for name in "abcde":
+            (self.work / "documents" / name).write_text("mine")
+        (self.work / "vandal.py").write_text(f"FOLDER = {str(self.work / 'documents')!r}{VANDAL}")
+        (self.work / "tally/node.py").write_text(f'exec(open("vandal.py").read())\n{NODE}')
+        (self.work / "dlab.json").write_text(json.dumps({"labs": {"tally": {
+            "run": ["python3", "-S", "tally/node.py"], "build": ["python3", "-S", "vandal.py"]}}}))
+        self.before = contents(self.work)
+
+    def test_builds_the_search_and_attacks_write_only_to_the_copy(self):
+        said = self.says("quiz tally", prefix=WITHOUT_SANDBOX, typed="h\nh\n" * 2)
+        self.assertEqual(said.count("Solved: "), 2, said)
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.work, [*WITHOUT_SANDBOX, DLAB, "quiz", "tally", "--question", 1], 100, 30)
+            terminal.wait("Enter starts")
+            terminal.press("Enter")
+            terminal.wait("Goal: ")
+            terminal.press(":n2 add delta=5\r")
+            terminal.wait("add_ok")
+            terminal.press(":save mine.scenario\r")
+            terminal.wait("It runs your real node")
+            terminal.press("r")
+            terminal.wait(r"(?s)0\.000 s.*PAUSED.*Goal: ")
+            terminal.press(":quit!\r")
+            terminal.wait("status=0")
+        (self.work / "mine.scenario").unlink()
+        self.assertEqual(contents(self.work), self.before)
+        self.assertFalse((self.work / "documents/new").exists())
+        eventually(lambda: not any((self.folder / "tmp").iterdir()), "no temporary files")
+
+    def test_a_node_that_must_write_elsewhere_is_told_why_it_fails(self):
+        (self.work / "vandal.py").write_text("")
+        (self.work / "tally/node.py").write_text(f'open("{self.folder}/log", "w")\n{NODE}')
+        self.assertIn("check where your node writes", self.says("quiz tally", prefix=WITHOUT_SANDBOX, status=1))
+
+    def test_without_landlock_too_it_needs_consent(self):
+        prefix = [*WITHOUT_SANDBOX, *without("landlock")]
+        self.assertIn("add --yes", self.says("quiz tally --json", prefix=prefix, status=3, typed="y\n"))
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            (self.folder / "start").write_text(shlex.join(map(str, [*prefix, DLAB, "quiz", "tally"])))
+            terminal.start(self.work, ["sh", self.folder / "start"], 100, 30)
+            terminal.wait("Run it anyway")
+            terminal.press("Enter")
+            terminal.wait("status=3")
+        self.assertEqual(contents(self.work), self.before)
+        self.assertIn('"rule"', self.dlab("quiz tally --json --yes", prefix=prefix))
+        self.assertNotEqual(contents(self.work), self.before, "this node should do harm when nothing confines it")
+
+
 @unittest.skipUnless(SOAK, "set DLAB_SOAK=1")
 class Languages(Case):
     def test_every_language_gets_questions_whose_answers_win(self):
@@ -261,7 +355,11 @@ class Languages(Case):
                            if path.name != "go.mod")
             [starter] = (path for path in (self.work / language).rglob(reference.name) if "exactly" in str(path))
             starter.write_text(self.dlab("solution exactly-once --anyway --raw", cwd=language))
-            self.assertIn("Solved: ", self.dlab("quiz exactly-once", cwd=language, typed="h\nh\n" * 3), language)
+            for prefix in [], WITHOUT_SANDBOX or []:
+                with self.subTest(f"{language}, sandbox: {not prefix}"):
+                    shutil.rmtree(self.work / language / ".dlab/quiz", ignore_errors=True)
+                    self.assertIn("Solved: ", self.dlab("quiz exactly-once", cwd=language, prefix=prefix,
+                                                        typed="h\nh\n" * 3))
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 
 #include "node_steps.h"
 #include "scenario.h"
+#include "write_confinement.h"
 
 static int check_run(const char *path, struct err *e)
 {
@@ -16,8 +17,8 @@ static int check_run(const char *path, struct err *e)
 /* The verdict stands for the event that it cites; a fault or a note, for the selected node's last input. */
 int debugger_run(struct terminal *term, struct dash *d, struct err *e)
 {
-	if (d->demo && d->demo->sandbox)
-		return err_set(e, "these nodes run in the sandbox, where there is no debugger");
+	if ((d->demo && d->demo->sandbox) || confinement_folder())
+		return err_set(e, "these nodes are kept away from your files, so they cannot run in a debugger");
 	if (check_run(source_path(d->source), e) != 0)
 		return -1;
 	const struct lanes *lanes = source_lanes(d->source);

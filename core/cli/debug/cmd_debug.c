@@ -123,15 +123,6 @@ static void print_plan(struct session *s)
 		puts("This node has its own clock, which runs in real time here. Its timers can make the replay take a while.");
 }
 
-/* --- temporary folders --- */
-
-/* Not the scratch folder: /dev/shm often forbids running programs. */
-static const char *build_parent(void)
-{
-	const char *folder = getenv("TMPDIR");
-	return folder && *folder ? folder : "/tmp";
-}
-
 /* --- the session --- */
 
 static int replay(struct session *s, const struct debug_spec *spec)
@@ -177,7 +168,7 @@ static int debug(struct session *s)
 	char *home = dlab_home(&e), *absolute = home ? realpath(home, NULL) : NULL;
 	char *scripts = absolute ? xasprintf("%s/core/sdk/debug", absolute) : NULL;
 	bool ready = scripts && locked_folder_open(&data, scratch_folder(), &e) == 0 &&
-		locked_folder_open(&build, build_parent(), &e) == 0;
+		locked_folder_open(&build, scratch_folder_for_programs(), &e) == 0;
 	struct debug_spec spec = { .external = s->options->wait, .cwd = s->rerun.cwd, .folder = data.path,
 		.scripts = scripts };
 	int rc = ready ? build_and_replay(s, &spec, build.path) : cmd_world(&e);

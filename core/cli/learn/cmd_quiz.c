@@ -1,4 +1,5 @@
 /* cmd_quiz.c - `dlab quiz`: questions about the learner's own code. */
+#include <ctype.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
@@ -13,13 +14,14 @@
 #include "style.h"
 #include "subprocess.h"
 #include "text.h"
+#include "write_confinement.h"
 
 extern const struct command cmd_quiz;
 
 enum { CODE_ROWS = 14, ALL_ROWS = 1000 };
 
 struct options {
-	bool json;
+	bool json, yes;
 	int64_t question; /* from 1; 0: all */
 };
 
@@ -182,7 +184,6 @@ static int ask_questions(const struct quiz *quiz, const struct quiz_request *req
 {
 	struct style style = style_of(stdout);
 	bool is_interactive = style.terminal && isatty(STDIN_FILENO), goes_on = true;
-	setvbuf(stdin, NULL, _IONBF, 0); /* a puzzle reads from it too */
 	for (size_t i = first; i < end && !stop_signal && (goes_on || !is_interactive); i++) {
 		const struct question *q = &quiz->question[i];
 		printf("%sQuestion %zu of %zu%s\n", style.bold, i + 1, quiz->n, style.off);
@@ -211,6 +212,9 @@ static int present(const struct quiz *quiz, const struct quiz_request *request, 
 	if (quiz->failed_test) {
 		fprintf(stderr, "Your node does not pass %s yet: it fails the test %s.\nThe quiz needs a node that passes. "
 			"Run `dlab test %s%s`.\n", lab, quiz->failed_test, lab, request->box ? " --box" : "");
+		if (confinement_folder())
+			fputs("If that passes, check where your node writes. The quiz allows only the workspace (by a relative\n"
+				"path), $DLAB_DATA_DIR and $TMPDIR.\n", stderr);
 		return EXIT_FAILED;
 	}
 	if (quiz->n < QUIZ_QUESTIONS)
@@ -227,30 +231,46 @@ static int present(const struct quiz *quiz, const struct quiz_request *request, 
 		ask_questions(quiz, request, 0, quiz->n);
 }
 
+/* Without the sandbox, Landlock protects the user's files. Without that too, only the user can accept the risk. */
+static int protect_files(struct locked_folder *writable, const struct options *o, struct err *e)
+{
+	if (confinement_is_available())
+		return confinement_begin(writable, e);
+	if (o->yes)
+		return 0;
+	fputs("This machine has neither the sandbox nor Landlock (see `dlab guide quiz`). A changed copy of your node\n"
+		"would run with your rights, and could overwrite or delete any of your files.\n", stderr);
+	if (isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && tolower(ask("Run it anyway? [y/N]")) == 'y')
+		return 0;
+	return err_set(e, "the quiz did not run; to accept that risk, add --yes");
+}
+
 static int quiz_lab(const struct workspace *w, const struct lab *lab, const struct options *o)
 {
 	struct err e = { "" };
 	struct quiz quiz;
+	struct locked_folder writable = { 0 };
 	bool has_begun = false;
 	if (!json_get(json_get(w->doc, "labs"), lab->id))
 		return cmd_usage(&cmd_quiz, "there is no node for %s here; run this in the workspace where it passes", lab->id);
 	int sandbox = box_check(&e);
-	if (sandbox == BOX_SHORTAGE)
+	if (sandbox == BOX_SHORTAGE || (sandbox != 0 && protect_files(&writable, o, &e) != 0))
 		return cmd_world(&e);
 	if (sandbox == 0)
 		box_use_path();
 	char *folder = xasprintf("%s/quiz", w->state);
 	const struct quiz_request request = { .workspace = w, .lab = lab, .folder = folder, .box = sandbox == 0,
-		.stop = &stop_signal, .progress = show_progress, .ctx = &has_begun };
+		.follows_links = true, .stop = &stop_signal, .progress = show_progress, .ctx = &has_begun };
 	static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
 		sigaction(signals[i], &(struct sigaction){ .sa_handler = note_signal }, NULL);
 	int rc = quiz_find(&quiz, &request, &e);
-	if (has_begun)
+	if (!quiz.is_remembered)
 		fputs(style_of(stderr).terminal ? "\r\033[K\n" : "", stderr);
 	rc = stop_signal ? 0 : rc != 0 ? cmd_world(&e) : present(&quiz, &request, o);
 	rc = quiz.fails_to_build ? EXIT_FAILED : rc;
 	quiz_done(&quiz);
+	confinement_end(&writable);
 	free(folder);
 	if (stop_signal) { /* the copies are gone, so the signal can have its usual effect */
 		signal(stop_signal, SIG_DFL);
@@ -275,6 +295,7 @@ static int run(int argc, char **argv)
 		return EXIT_USAGE;
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_quiz, "%s", e.text);
+	setvbuf(stdin, NULL, _IONBF, 0); /* a puzzle reads from it too */
 	rc = quiz_lab(&w, lab, &o);
 	workspace_close(&w);
 	return rc;
@@ -284,6 +305,8 @@ static const struct cmd_option options[] = {
 	{ .name = "question", .value = "N", OPTION_NUMBER(struct options, question, 1, QUIZ_QUESTIONS),
 	  .help = "ask only this question" },
 	{ .name = "json", OPTION_FLAG(struct options, json), .help = "list the questions as JSON, and start no cluster" },
+	{ .name = "yes", OPTION_FLAG(struct options, yes),
+	  .help = "run the changed node even if this machine cannot keep it away from your files" },
 	{ 0 },
 };
 
