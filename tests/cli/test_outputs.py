@@ -32,6 +32,28 @@ class Outputs(Case):
         self.assertIn("<wrong & late>", failure.get("message"))
         self.assertIn("dlab test echo -t one", failure.text)
 
+    def test_a_name_that_promises_another_format_is_refused(self):
+        self.dlab("run", "-f", "sim", "--store", "run.db", "--", sys.executable, "-c", NODE, typed="go 10\n")
+        exports = {"json": ".json", "otlp": ".json", "svg": ".svg", "plot": ".svg", "html": ".html .htm",
+                   "player": ".html .htm", "edn": ".edn", "mermaid": "", "shiviz": ""}
+        commands = {"demo cap --record": ".svg .html .htm .db", "open run.db --still": ".svg", "run --store": ".db",
+                    "test echo --json": ".json", "test echo --junit": ".xml", "test echo --html": ".html .htm",
+                    "explore echo --json": ".json", "check run.db --html": ".html .htm", "bench echo --plot": ".svg",
+                    "maelstrom test -w echo --json": ".json",
+                    **{f"export run.db --as {name} -o": written for name, written in exports.items()}}
+        for command, written in commands.items():
+            for extension in ".png .PDF .gif .mp4 .svg .html .htm .json .xml .edn .db .csv".split():
+                if extension not in written.split():
+                    with self.subTest(f"{command} {extension}"):
+                        self.assertIn("does not write" if "bench" not in command else "writes SVG",
+                                      self.says(f"{command} out{extension}", status=2))
+        self.assertEqual(list(self.work.glob("out*")), [])
+
+    def test_an_extension_may_be_in_capitals(self):
+        for name, start in {"a.SVG": b"<svg", "a.HTML": b"<!doctype html", "a.DB": b"sqlite format"}.items():
+            self.dlab(f"demo cap --record {name}")
+            self.assertIn(start, (self.work / name).read_bytes()[:200].lower())
+
     def test_replicas_that_disagree_on_a_final_value(self):
         self.dlab("run", "-n", "3", "-f", "sim", "--", sys.executable, "-c", NODE, typed="go 10\n")
         self.assertIn("DIVERGED  log 1 is x for n1 n2, y for n3", self.dlab("open --view cluster --keys G --still -"))

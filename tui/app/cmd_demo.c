@@ -338,7 +338,7 @@ static const struct cmd_option options[] = {
 	{ .name = "check", OPTION_FLAG(struct options, check),
 	  .help = "check that each caption has conditions, and that they hold when it appears" },
 	{ .name = "record", .value = "FILE", .choices = "@files", .output = OUTPUT_RECORDING,
-	  OPTION_TEXT(struct options, record.file),
+	  .formats = ".html .htm .svg .db .txt", OPTION_TEXT(struct options, record.file),
 	  .help = "save a web page (.html), an animation (.svg), a run (.db), or a text screen per step; - is stdout" },
 	{ .name = "step", .value = "N", OPTION_NUMBER(struct options, record.step, 1, INT32_MAX),
 	  .help = "with --record: only the screen of step N" },

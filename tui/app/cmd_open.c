@@ -113,7 +113,7 @@ static const struct cmd_option options[] = {
 	  .choices = "cluster flow timeline logs operations score commands network", .help = "start in this view" },
 	{ .name = "plain", OPTION_FLAG(struct options, plain),
 	  .help = "print one line per event (the default when the output is not a terminal)" },
-	{ .name = "still", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	{ .name = "still", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT, .formats = ".svg .txt",
 	  OPTION_TEXT(struct options, still),
 	  .help = "save a screenshot to FILE, as an image (.svg) or as text; - is stdout" },
 	{ .name = "size", .value = "WxH", .help = "with --still: columns and rows (default 100x30)" },

@@ -7,6 +7,7 @@
 #include "app.h"
 #include "demo_frames.h"
 #include "demo_page.h"
+#include "file_list.h"
 #include "picture.h"
 #include "rows.h"
 #include "store_meta.h"
@@ -21,20 +22,14 @@ struct recorder {
 	struct buf out;
 };
 
-static bool ends_with(const char *path, const char *extension)
-{
-	size_t n = strlen(path), m = strlen(extension);
-	return n > m && strcmp(path + n - m, extension) == 0;
-}
-
 bool record_is_run_file(const char *path)
 {
-	return ends_with(path, ".db");
+	return word_in(path_extension(path), ".db");
 }
 
 static bool is_page(const char *path)
 {
-	return ends_with(path, ".html") || ends_with(path, ".htm");
+	return word_in(path_extension(path), ".html .htm");
 }
 
 bool record_takes_step(const char *path)
@@ -118,7 +113,7 @@ static int save_run(const char *run, const char *file, struct err *e)
 		err_errno(e, "cannot write %s", file);
 	bool made = empty && store_copy(run, draft, e) == 0 && store_amend(draft, places, ARRAY_LEN(places), 0, e) == 0 &&
 		store_copy(draft, part, e) == 0;
-	int rc = !made ? -1 : rename(part, file) == 0 ? 0 : err_errno(e, "cannot write %s", file);
+	int rc = !made ? -1 : store_rename(part, file, e);
 	unlink(draft);
 	unlink(part);
 	free(draft);

@@ -5,6 +5,7 @@
 #include "action.h"
 #include "app.h"
 #include "cmd.h"
+#include "file_list.h"
 #include "lesson.h"
 #include "picture.h"
 #include "rows.h"
@@ -21,8 +22,7 @@ int still_save(const char *path, const struct buf *b, struct err *e)
 
 bool still_is_picture(const char *path)
 {
-	size_t n = strlen(path);
-	return n > 4 && strcmp(path + n - 4, ".svg") == 0;
+	return word_in(path_extension(path), ".svg");
 }
 
 int still_parse_size(const struct command *c, const char *value, int *w, int *h)

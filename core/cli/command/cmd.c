@@ -34,6 +34,14 @@ int cmd_usage(const struct command *c, const char *fmt, ...)
 	return EXIT_USAGE;
 }
 
+int cmd_check_output_name(const struct command *c, const char *what, const char *path, const char *formats)
+{
+	if (!output_name_misleads(path, formats))
+		return 0;
+	return cmd_usage(c, "--%s does not write %s files. Choose a name with one of these endings: %s", what,
+		path_extension(path), formats);
+}
+
 int cmd_world(const struct err *e)
 {
 	fprintf(stderr, "dlab: %s\n", e->text);
@@ -160,6 +168,8 @@ static int take_with_value(struct parser *p, const struct cmd_option *o, const c
 	const char *obstacle = value ? output_obstacle(o->output, value) : NULL;
 	if (obstacle)
 		return cmd_usage(p->c, "%s %s, so --%s will not write there; choose another name", value, obstacle, o->name);
+	if (o->formats && cmd_check_output_name(p->c, o->name, value, o->formats) != 0)
+		return EXIT_USAGE;
 	if (o->field.type != OPTION_NOT_STORED && store_option(p, o, value) != 0)
 		return EXIT_USAGE;
 	return !p->take || p->take(p->ctx, o, value) == 0 ? 0 : EXIT_USAGE;

@@ -32,6 +32,7 @@ struct cmd_option {
 	const char *choices; /* for completion: "sim proc", "@labs", "@tests", "@parts", "@runs", "@files",
 	                      * "@folders", "@commands"; or NULL */
 	enum output_kind output; /* cmd_parse refuses a file that this kind of output must not replace */
+	const char *formats;     /* what that output can be, such as ".svg .txt"; cmd_parse refuses other formats' names */
 	struct option_field field;
 };
 
@@ -76,6 +77,8 @@ int cmd_on_screen(const struct command *, const char *how, int argc, char **argv
 
 /* A number of the given range, or -1 after printing "dlab test: --seeds takes a whole number from 1 to ..." . */
 int cmd_number(const struct command *, const char *option, const char *value, int64_t lo, int64_t hi, int64_t *out);
+/* 0, or EXIT_USAGE after printing that the file's name promises another format than the `formats` of `what`. */
+int cmd_check_output_name(const struct command *, const char *what, const char *path, const char *formats);
 /* Replaces the set with the value of --skip. Returns 0, or EXIT_USAGE after printing. */
 struct skip_set;
 int cmd_skip_set(const struct command *, const char *value, struct skip_set *);

@@ -1,5 +1,6 @@
 #include "output_check.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 
 #include "db_file.h"
@@ -27,10 +28,21 @@ static const char *document_obstacle(const char *path)
 const char *output_obstacle(enum output_kind kind, const char *path)
 {
 	if (kind == OUTPUT_RECORDING)
-		kind = strcmp(path_extension(path), ".db") == 0 ? OUTPUT_RUN : OUTPUT_DOCUMENT;
+		kind = word_in(path_extension(path), ".db") ? OUTPUT_RUN : OUTPUT_DOCUMENT;
 	if (kind == OUTPUT_DOCUMENT)
 		return document_obstacle(path);
+	if (kind == OUTPUT_RUN && db_is_in_use(AT_FDCWD, path))
+		return "is a run that is still being written";
 	if (kind == OUTPUT_NONE || db_is_disposable_run(path))
 		return NULL;
 	return file_exists(path) ? "is not a recorded run" : "has a file beside it that SQLite would take for its journal";
+}
+
+/* Plain text may have any other name, such as .txt, .log or .md. */
+bool output_name_misleads(const char *path, const char *formats)
+{
+	static const char known[] = ".svg .svgz .png .apng .jpg .jpeg .gif .webp .avif .bmp .tif .tiff .eps .ps "
+		".mp4 .m4v .mov .mkv .webm .avi .cast .pdf .ppt .pptx .odp .doc .docx .odt .rtf .xls .xlsx .ods "
+		".html .htm .xml .json .edn .csv .tsv .db .zip .tar .tgz .gz .bz2 .xz .zst .7z .pcap .pcapng";
+	return word_in(path_extension(path), known) && !word_in(path_extension(path), formats);
 }

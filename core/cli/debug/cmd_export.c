@@ -7,6 +7,7 @@
 #include "cmd.h"
 #include "demo_script.h"
 #include "export.h"
+#include "file_list.h"
 #include "output_file.h"
 #include "runfile.h"
 
@@ -138,6 +139,25 @@ static int export_named(struct options *o, const struct workspace *w, const char
 	return rc == 0 ? EXIT_PASSED : rc == EXPORT_ASKED_WRONGLY ? cmd_usage(&cmd_export, "%s", e.text) : cmd_world(&e);
 }
 
+static const char *extensions_of(const char *format)
+{
+	static const struct { const char *formats, *extensions; } table[] = {
+		{ "json otlp", ".json .jsonl" }, { "svg plot", ".svg" }, { "html player", ".html .htm" }, { "edn", ".edn" },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++)
+		if (word_in(format, table[i].formats))
+			return table[i].extensions;
+	return ".txt .md .log";
+}
+
+static int check_name(const struct options *o)
+{
+	char *option = xasprintf("as %s", o->format->name);
+	int rc = o->out ? cmd_check_output_name(&cmd_export, option, o->out, extensions_of(o->format->name)) : 0;
+	free(option);
+	return rc;
+}
+
 static int run(int argc, char **argv)
 {
 	struct options o = { .ask.to_ns = INT64_MAX };
@@ -151,6 +171,8 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_export, "expected at most one run");
 	if (!o.format)
 		return cmd_usage(&cmd_export, "choose a format, for example --as json");
+	if (check_name(&o) != 0)
+		return EXIT_USAGE;
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_export, "%s", e.text);
 	rc = export_named(&o, &w, words.n ? words.word[0] : NULL);

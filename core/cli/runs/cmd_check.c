@@ -242,7 +242,7 @@ static const struct cmd_option options[] = {
 	{ .name = "ignore-nil-reads", OPTION_FLAG(struct options, read.ignore_nil_reads),
 	  .help = "let a register read of nil match any value, as Knossos does" },
 	{ .name = "json", OPTION_FLAG(struct options, json), .help = "print the verdicts and their witnesses as JSON" },
-	{ .name = "html", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	{ .name = "html", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT, .formats = ".html .htm",
 	  OPTION_TEXT(struct options, html),
 	  .help = "also write a page with a timeline that marks the witness (- is stdout)" },
 	{ 0 },

@@ -346,7 +346,7 @@ static const struct cmd_option options[] = {
 	  .help = "print the whole verdict, and find the faults that it depends on" },
 	{ .name = "no-shrink", OPTION_FLAG(struct options, no_shrink),
 	  .help = "with -v or --json: do not search for the faults that a failure depends on (or set DLAB_NO_SHRINK=1)" },
-	{ .name = "json", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	{ .name = "json", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT, .formats = ".json",
 	  OPTION_TEXT(struct options, json), .help = "write the results as JSON (- is stdout)" },
 	{ 0 },
 };

@@ -792,7 +792,8 @@ static const struct cmd_option options[] = {
 	{ .name = "listen", .value = "PORT", OPTION_NUMBER(struct options, listen_port, 1, UINT16_MAX),
 	  .help = "with --sockets --serve: the port on which your server listens (default: the lab's, the image's EXPOSE, "
 		"or $DLAB_LISTEN)" },
-	{ .name = "store", .value = "FILE", .choices = "@files", .output = OUTPUT_RUN, OPTION_TEXT(struct options, store),
+	{ .name = "store", .value = "FILE", .choices = "@files", .output = OUTPUT_RUN, .formats = ".db",
+	  OPTION_TEXT(struct options, store),
 	  .help = "write the run to FILE, which other programs can read live (default: in .dlab/runs); not with --watch" },
 	{ 0 },
 };

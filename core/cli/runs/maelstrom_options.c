@@ -48,7 +48,7 @@ const struct cmd_option maelstrom_option_table[] = {
 	  .help = "dlab only: sim (default), or proc for real time" },
 	{ .name = "skip", .value = "LIST", .help = "dlab only: skip operations and faults, as printed by `dlab shrink`" },
 	{ .name = "check-determinism", .help = "dlab only: run each seed twice and report the first event that differs" },
-	{ .name = "json", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	{ .name = "json", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT, .formats = ".json",
 	  .help = "dlab only: write the results as `dlab test` does" },
 	{ 0 },
 };
