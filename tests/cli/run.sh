@@ -352,7 +352,9 @@ exec 9<&-
 echo >&"${SITS[1]}"
 wait "$sits" 2>/dev/null
 expect 0 'Removed the leftover folder .*/dlab-inuse1' "$dlab" clean
-expect 0 'Removed 2 progress files' "$dlab" clean --all
+expect 0 'Would remove 2 progress files' "$dlab" clean --all
+holds 'the progress stays without --yes' test -e .dlab/progress.db
+expect 0 'Removed 2 progress files' "$dlab" clean --all --yes
 holds 'the progress is gone' test ! -e .dlab/progress.db -a ! -e .dlab/hints.json
 # a run that is under way keeps its folder: the node asks dlab to clean in the middle of it
 cat > node.py <<'P'

@@ -47,7 +47,8 @@ COMMANDS = [
     ("grade --out grades", 0), ("grade --out grades --dry-run", 0), ("grade --out grades --remove ann --yes", 0),
     ("site pages --no-demos", (2, 3)), ("new-lab mine", 2), ("new-lab shop", 0), ("course init mine", (0, 2, 3)),
     ("course init course", 0), *[("course package course", 0)] * SOAK, ("course update course", 0),
-    ("reset echo", 0), ("reset echo --from echo.old", 0), ("clean --dry-run", 0), ("clean", 0), ("clean --all", 0),
+    ("reset echo", 0), ("reset echo --from echo.old", 0), ("clean --dry-run", 0), ("clean", 0),
+    ("clean --all --yes", 0),
 ]
 
 

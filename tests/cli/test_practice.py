@@ -24,8 +24,17 @@ class Model:
     def __init__(self, tests):
         self.tests = tests
         self.passed, self.violated, self.kept = set(), set(), set()
-        self.passed_in_attempt, self.failing = set(), set()
         self.is_practice = False
+        self.results, self.began = [], 0  # an attempt has all results since it began, even if it was set aside
+        self.set_aside = {}  # by code
+
+    @property
+    def passed_in_attempt(self):
+        return {test for test, passes in self.results[self.began:] if passes}
+
+    @property
+    def failing(self):
+        return {test for test, passes in dict(self.results[self.began:]).items() if not passes}
 
     def earning(self):
         return self.kept | (self.passed - self.violated)
@@ -40,18 +49,17 @@ class Model:
         return ([test for test in self.tests if test in self.violated & self.failing] + self.open_tests() + [None])[0]
 
     def record(self, test, passes):
+        self.results.append((test, passes))
         if passes:
             self.passed.add(test)
-            self.passed_in_attempt.add(test)
-            self.violated.discard(test)
-            self.failing.discard(test)
-        else:
-            self.failing.add(test)
-            self.violated |= set() if self.is_practice else {test}
+            self.violated = self.violated - {test}
+        elif not self.is_practice:
+            self.violated = self.violated | {test}
 
-    def reset(self):
-        self.is_practice, self.kept = self.is_finished(), self.earning()
-        self.passed_in_attempt, self.failing = set(), set()
+    def reset(self, leaving, restored):
+        self.set_aside[leaving] = self.began, self.is_practice, self.kept, self.violated
+        new = len(self.results), self.is_finished(), self.earning(), self.violated
+        self.began, self.is_practice, self.kept, self.violated = self.set_aside.get(restored, new)
 
 
 class Practice(WorkspaceTest):
@@ -102,8 +110,8 @@ class Sequences(Practice):
     def reset(self, command="reset echo", code=None):
         self.undo_command, folder = re.search(r"undo this: dlab (.* (\S+))", self.dlab(command)).groups()
         self.assertNotIn(folder, self.backups)
+        self.model.reset(self.code, code)
         self.backups[folder], self.code = self.code, code or self.starter
-        self.model.reset()
 
     def undo(self):
         if self.backups:
@@ -111,7 +119,7 @@ class Sequences(Practice):
 
     def clean(self):
         erases = self.random.random() < 0.3
-        self.dlab("clean --all" if erases else "clean")
+        self.dlab("clean --all --yes" if erases else "clean")
         self.model = Model(list(self.points)) if erases else self.model
 
     def damage(self):
@@ -134,7 +142,7 @@ class Sequences(Practice):
         steps = [self.run_test, self.run_all, self.edit] * 2 + [self.reset, self.undo, self.clean, self.damage]
         self.code, self.backups, states = self.starter, {}, set()
         for seed in range(30 if SOAK else 3):
-            self.dlab("clean --all")
+            self.dlab("clean --all --yes")
             self.random, self.model, history = random.Random(seed), Model(list(self.points)), []
             for step in self.random.choices(steps, k=30):
                 history.append(step.__name__)
@@ -163,6 +171,21 @@ class Reset(Practice):
         for lab in "sockets", "echo":
             self.dlab("next", lab)
             self.assertEqual(self.current_lab(), lab)
+
+    def test_an_undone_reset_leaves_points_and_hints_as_they_were(self):
+        self.node.write_text(RIGHT)
+        self.dlab("test echo -t one")
+        first_hint = self.dlab("hint echo one")
+        self.dlab("reset echo")
+        self.node.write_text(ALWAYS_WRONG)
+        self.dlab("test echo -t one", status=1)
+        (self.work / "echo.old").rename(self.work / "first try")
+        self.dlab("reset echo --from 'first try'")
+        self.assertEqual((self.echo()["earned"], self.echo()["safety_violation"]), (20, False))
+        self.assertNotEqual(self.dlab("hint echo one"), first_hint)
+        self.node.write_text(ALWAYS_WRONG)
+        self.dlab("test echo -t one", status=1)
+        self.assertEqual(self.echo()["earned"], 0)
 
     def test_a_reset_by_an_earlier_release_keeps_its_points(self):
         self.finish()
@@ -253,8 +276,10 @@ class DamagedProgress(Practice):
             path.write_text("text")
         self.assertIn("starting a new progress file", self.says("list"))
 
-    def test_clean_all_removes_the_backup(self):
-        self.dlab("clean --all")
+    def test_clean_all_asks_and_then_removes_the_backup_too(self):
+        self.assertIn("add --yes", self.says("clean --all"))
+        self.assertEqual(self.echo()["earned"], 20)
+        self.dlab("clean --all --yes")
         self.assertEqual(list(self.work.glob(f"{PROGRESS}*")), [])
 
 

@@ -347,7 +347,7 @@ static int pass_most(int lab)
 
 static int reset(int lab)
 {
-	int rc = progress_restart(p, road[lab]->id, next_test(lab, false) < 0, NO_ERROR);
+	int rc = progress_restart(p, road[lab]->id, next_test(lab, false) < 0, "earlier.1", NULL, NO_ERROR);
 	if (rc == 0)
 		model_reset(lab);
 	return rc;

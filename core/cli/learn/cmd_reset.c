@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "changes.h"
 #include "cmd.h"
 #include "exercise.h"
 #include "files.h"
@@ -28,6 +29,7 @@ struct reset {
 	char *folder; /* owned; of the lab's files */
 	char *fresh;  /* owned; where the starter is made before it gets there */
 	char *kept;   /* owned; where the previous code goes, if there is any */
+	char *attempt; /* owned; the name under which that code's progress is set aside */
 };
 
 static bool is_real_folder(const char *path)
@@ -122,21 +124,45 @@ static int put_back(struct reset *r, struct err *e)
 	return is_done ? 0 : -1;
 }
 
-/* The lessons, `next` and the hints begin again. The code is already in place, so an error is only a warning. */
+/* An attempt is known by its code, so that it continues whatever its folder has been renamed to. */
+static char *attempt_name(const struct reset *r)
+{
+	struct changes *files = changes_open(r->folder);
+	char *name = xasprintf("%s.%016llx", r->lab->id, (unsigned long long)changes_digest(files, is_source_file));
+	changes_close(files);
+	return name;
+}
+
+static void switch_hints(const struct reset *r, const char *arriving)
+{
+	struct err ignored;
+	json_t *hints = hint_memory_read(&r->w), *seen = json_get(hints, r->lab->id);
+	if (seen)
+		json_object_set(hints, r->attempt, seen);
+	if (!arriving)
+		json_object_del(hints, r->lab->id);
+	else if (json_get(hints, arriving))
+		json_object_set(hints, r->lab->id, json_get(hints, arriving));
+	if (json_object_size(hints) && hint_memory_check(&r->w, hints, &ignored) == 0)
+		hint_memory_write(&r->w, hints, &ignored);
+	json_decref(hints);
+}
+
+/* The lessons, `next` and the hints begin again, or continue where they were with the restored code. That code is
+ * already in place, so an error is only a warning. */
 static void restart_progress(const struct reset *r)
 {
 	struct err e;
+	char *arriving = r->from ? attempt_name(r) : NULL;
 	struct progress *recorded = progress_look(r->w.state, &e), *p = recorded ? progress_open(r->w.state, &e) : NULL;
-	if (p ? progress_restart(p, r->lab->id, road_is_done(r->lab, p), &e) != 0 : *e.text != '\0')
+	if (p ? progress_restart(p, r->lab->id, road_is_done(r->lab, p), r->attempt, arriving, &e) != 0 : *e.text != '\0')
 		fprintf(stderr, "dlab: %s\n", e.text);
 	else if (p)
 		road_follow(&r->w, p, r->lab, r->lab->tests);
 	progress_close(p);
 	progress_close(recorded);
-	json_t *hints = hint_memory_read(&r->w);
-	if (!r->from && hint_memory_check(&r->w, hints, &e) == 0 && json_object_del(hints, r->lab->id) == 0)
-		hint_memory_write(&r->w, hints, &e);
-	json_decref(hints);
+	switch_hints(r, arriving);
+	free(arriving);
 }
 
 static void print_kept(const struct reset *r)
@@ -199,6 +225,7 @@ static int reset(struct reset *r, struct err *e)
 	if (is_new && !r->from)
 		return EXIT_PASSED;
 	const json_t *entry = json_get(json_get(r->w.doc, "labs"), r->lab->id);
+	r->attempt = attempt_name(r);
 	if (put_back(r, e) != 0 || workspace_register_lab(r->w.root, r->language, r->lab, entry, e) != 0)
 		return cmd_world(e);
 	restart_progress(r);
@@ -248,6 +275,7 @@ static int run(int argc, char **argv)
 	free(r.folder);
 	free(r.fresh);
 	free(r.kept);
+	free(r.attempt);
 	workspace_close(&r.w);
 	return rc;
 }

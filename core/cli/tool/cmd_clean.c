@@ -24,7 +24,7 @@
 extern const struct command cmd_clean;
 
 struct cleaning {
-	bool all, dry;
+	bool all, yes, dry;
 	int64_t bytes;
 	int things, failures;
 };
@@ -256,6 +256,8 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_clean, "this command takes no arguments; it cleans the current workspace");
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_clean, "%s", e.text);
+	bool needs_consent = c.all && !c.yes && !c.dry;
+	c.dry |= needs_consent;
 	clean_runs(&c, &w);
 	if (c.all)
 		clean_progress(&c, &w);
@@ -267,6 +269,8 @@ static int run(int argc, char **argv)
 	workspace_close(&w);
 	if (c.things == 0 && !c.failures)
 		printf("Nothing to clean.\n");
+	else if (needs_consent)
+		printf("Nothing was removed yet. Your points and hint history cannot be restored; to erase them, add --yes.\n");
 	else if (c.dry)
 		printf("Nothing was removed: --dry-run.\n");
 	return c.failures ? EXIT_WORLD : EXIT_PASSED;
@@ -274,14 +278,15 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "all", .letter = 'a', OPTION_FLAG(struct cleaning, all),
-	  .help = "also delete your progress and hint history" },
+	  .help = "also delete your progress and hint history; without --yes, only show the effect" },
+	{ .name = "yes", OPTION_FLAG(struct cleaning, yes), .help = "confirm --all" },
 	{ .name = "dry-run", .letter = 'n', OPTION_FLAG(struct cleaning, dry), .help = "only show what would be removed" },
 	{ 0 },
 };
 
 const struct command cmd_clean = {
 	.name = "clean",
-	.arguments = "[--all] [--dry-run]",
+	.arguments = "[--all [--yes]] [--dry-run]",
 	.summary = "Remove recorded runs and temporary files",
 	.help = "Removes this workspace's runs (.dlab/runs), and what interrupted runs left behind: temporary folders\n"
 		"in $TMPDIR (or /dev/shm and /tmp), and Docker objects (labelled org.dlab.*). Your code is not touched.",

@@ -76,6 +76,15 @@ static const char ADD_RESTART[] =
 	"INSERT OR REPLACE INTO restarts SELECT lab, test, attempts, passes FROM tests WHERE lab = %Q;"
 	"INSERT OR REPLACE INTO kept SELECT t.lab, t.test, " PASSES " > 0, %d FROM " TESTS " WHERE t.lab = %Q";
 
+/* Replaces the state of one attempt with that of another. An attempt that was set aside is stored like a lab without
+ * tests, which all queries ignore. Its row for the test '' shows that it exists. */
+static const char COPY_ATTEMPT[] =
+	"DELETE FROM violations WHERE lab = ?1; DELETE FROM restarts WHERE lab = ?1; DELETE FROM kept WHERE lab = ?1;"
+	"INSERT INTO violations SELECT ?1, test, fabric, seed, rule FROM violations WHERE lab = ?2 ORDER BY rowid;"
+	"INSERT INTO restarts SELECT ?1, test, attempts, passes FROM restarts WHERE lab = ?2;"
+	"INSERT INTO kept SELECT ?1, test, earned, finished FROM kept WHERE lab = ?2;"
+	"INSERT OR IGNORE INTO restarts VALUES(?1, '', 0, 0)";
+
 struct progress {
 	sqlite3 *db; /* owned */
 	char *dir, *path; /* owned */
@@ -322,11 +331,35 @@ int progress_record(struct progress *p, const struct progress_result *results, s
 	return result;
 }
 
-int progress_restart(struct progress *p, const char *lab, bool is_finished, struct err *err)
+static int copy_attempt(const struct progress *p, const char *to, const char *from, struct err *err)
 {
+	int result = 0;
+	for (const char *sql = COPY_ATTEMPT; *sql && result == 0;) {
+		sqlite3_stmt *q = NULL;
+		if (sqlite3_prepare_v2(p->db, sql, -1, &q, &sql) != SQLITE_OK)
+			return failed(p, err);
+		bind_text(q, 1, to);
+		bind_text(q, 2, from);
+		result = sqlite3_step(q) == SQLITE_DONE ? 0 : failed(p, err);
+		sqlite3_finalize(q);
+	}
+	return result;
+}
+
+int progress_restart(struct progress *p, const char *lab, bool is_finished, const char *leaving, const char *arriving,
+	struct err *err)
+{
+	int64_t continues = 0;
 	if (run_sql(p, "BEGIN IMMEDIATE", err) != 0)
 		return -1;
-	return commit_and_back_up(p, run_printed(p, sqlite3_mprintf(ADD_RESTART, lab, is_finished, lab), err), err);
+	char *count = sqlite3_mprintf("SELECT count(*) FROM restarts WHERE lab = %Q", arriving);
+	int result = copy_attempt(p, leaving, lab, err) == 0 ? pragma(p, count, &continues, err) : -1;
+	sqlite3_free(count);
+	if (result == 0 && continues)
+		result = copy_attempt(p, lab, arriving, err);
+	else if (result == 0)
+		result = run_printed(p, sqlite3_mprintf(ADD_RESTART, lab, is_finished, lab), err);
+	return commit_and_back_up(p, result, err);
 }
 
 bool progress_attempt_passed(const struct progress_row *row)

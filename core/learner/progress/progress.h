@@ -6,7 +6,8 @@
  * The exception is a safety violation. The test then counts as not passed until it passes again. A violation on sim
  * needs a pass on sim that includes the same seed. No seed repeats one in real time, so any pass clears it.
  *
- * `dlab reset` begins a new attempt. The points earned by then are kept for good, even through a violation.
+ * `dlab reset` begins a new attempt. The points earned by then are kept, even through a violation, unless the reset
+ * is undone.
  *
  * Every change is copied to progress.db.backup, and opening a damaged file restores that copy. */
 #ifndef DLAB_PROGRESS_H
@@ -64,8 +65,11 @@ void progress_close(struct progress *);
 bool progress_predates_promotion(const struct progress *);
 /* Adds n results in one transaction, in their order: all or none. */
 int progress_record(struct progress *, const struct progress_result *, size_t n, struct err *);
-/* Marks the lab's recorded tests as `restarted`. Their points stay. */
-int progress_restart(struct progress *, const char *lab, bool is_finished, struct err *);
+/* Sets the lab's current attempt aside under the name `leaving`. If an attempt was set aside as `arriving`, that one
+ * continues. Otherwise, as when that is NULL, the lab's recorded tests are marked as `restarted`, and their points
+ * stay. Neither name may be a lab's id. */
+int progress_restart(struct progress *, const char *lab, bool is_finished, const char *leaving, const char *arriving,
+	struct err *);
 /* Points of the tests that count as passed, or those earned with dlab 0.1.0 if more; -1 and an error. */
 int progress_lab_points(struct progress *, const struct lab *, struct err *);
 /* The row of one test; 1, or 0 when it was never tried, or -1 and an error. */
