@@ -38,3 +38,12 @@ void store_bind_cstr(sqlite3_stmt *q, int column, const char *text)
 {
 	sqlite3_bind_text(q, column + 1, text, -1, SQLITE_STATIC);
 }
+
+void store_skip_if_unsent(struct op *op, const struct trace *trace)
+{
+	if (op->status != OP_PENDING || !op->call_seq ||
+		(op->call_seq <= trace_count(trace) && trace_at(trace, op->call_seq)->kind == EVENT_CALL))
+		return;
+	op->status = OP_SKIPPED;
+	op->call_seq = 0;
+}

@@ -4,7 +4,8 @@
 
 #include <sqlite3.h>
 
-#include "base.h"
+#include "history.h"
+#include "trace.h"
 
 enum {
 	STORE_TABLES = 11,
@@ -35,5 +36,8 @@ enum op_column {
 char *store_plain_path(const char *path);
 /* A text for a column, from 0; borrowed until the step. */
 void store_bind_cstr(sqlite3_stmt *, int column, const char *text);
+/* A run can end after a client has decided on a request, but before the trace has its call. That operation was never
+ * sent, so this marks it as skipped. */
+void store_skip_if_unsent(struct op *, const struct trace *);
 
 #endif

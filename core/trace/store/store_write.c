@@ -528,8 +528,11 @@ static void write_op(struct store *s, sqlite3_stmt *q, size_t n, const struct op
 static void write_history(struct store *s, const struct history *h)
 {
 	sqlite3_stmt *q = prepare(s, INSERT_OP);
-	for (size_t i = 0; h && i < history_count(h) && !s->failed; i++)
-		write_op(s, q, i + 1, history_at(h, i));
+	for (size_t i = 0; h && i < history_count(h) && !s->failed; i++) {
+		struct op op = *history_at(h, i);
+		store_skip_if_unsent(&op, s->trace);
+		write_op(s, q, i + 1, &op);
+	}
 	sqlite3_finalize(q);
 }
 
