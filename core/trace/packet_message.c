@@ -18,19 +18,14 @@ bool store_has_packets(struct store_run *run)
 	return has_raw_sockets || store_meta_get(run, STORE_SERVERS).s;
 }
 
-/* Run files up to release 0.9.0 have only "text", in which a dot may be any unprintable byte. Binary data nearly always
- * starts with one, or has two in a row. */
+/* Run files up to release 0.9.0 have only "text". */
 static void guess_old_label(struct buf *label, const char *dotted)
 {
-	char *text = xstrdup(dotted);
-	for (char *at = text; (at = strstr(at, ".\n"));)
-		*at = '\r';
-	for (char *at = text; *at; at++)
-		if (*at == '.' && (at == text || at[1] == '.'))
-			*at = '\1';
-	if (payload_form_of(slice_of(text)) != PAYLOAD_BINARY)
-		payload_print_label(label, slice_of(text));
-	free(text);
+	struct buf text = BUF_EMPTY;
+	payload_print_undotted(&text, dotted, true);
+	if (text.n && payload_form_of(buf_as_slice(&text)) != PAYLOAD_BINARY)
+		payload_print_label(label, buf_as_slice(&text));
+	buf_done(&text);
 }
 
 static void label_payload(struct packet_message *m, const json_t *packet)

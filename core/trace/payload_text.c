@@ -53,6 +53,27 @@ enum payload_form payload_form_of(struct slice text)
 	return payload_is_text(text) ? PAYLOAD_TEXT : PAYLOAD_BINARY;
 }
 
+/* --- recorded bytes --- */
+
+void payload_dot(char *bytes, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if ((bytes[i] < ' ' || bytes[i] > '~') && bytes[i] != '\n')
+			bytes[i] = '.';
+}
+
+/* Binary data nearly always starts with a dot, or has two in a row. */
+void payload_print_undotted(struct buf *b, const char *dotted, bool may_be_binary)
+{
+	for (const char *at = dotted; *at; at++) {
+		bool is_binary = may_be_binary && (at == dotted || (at[1] == '.' && at[2] != '\n'));
+		if (*at == '.' && at[1] == '\n')
+			buf_char(b, '\r');
+		else
+			buf_char(b, *at == '.' && is_binary ? '\1' : *at);
+	}
+}
+
 /* --- labels --- */
 
 /* Such as HTTP/1.1. */

@@ -15,6 +15,11 @@ void payload_print_label(struct buf *, struct slice text);
 /* A status line, or else the first word. */
 struct slice payload_type_of(struct slice label);
 
+/* Replaces each byte that is neither printable ASCII nor a newline with a dot. */
+void payload_dot(char *bytes, size_t n);
+/* Guesses which dots were carriage returns, and which were binary data. */
+void payload_print_undotted(struct buf *, const char *dotted, bool may_be_binary);
+
 /* At most that many bytes, without splitting a UTF-8 sequence. */
 struct slice payload_start(struct slice, size_t most);
 /* As strspn. */

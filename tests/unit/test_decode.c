@@ -214,6 +214,60 @@ static void test_nats_routes_name_subjects_without_accounts(void **state)
 	assert_string_equal(say(0, SLICE("RMSG $G $JS.ACK.hub.hash.shop.mail.1.9.9.5.0 0\r\n\r\n"), 0), "+ACK shop seq=9");
 }
 
+static void test_a_nats_route_may_have_one_account(void **state)
+{
+	const struct slice greeting = SLICE("INFO {\"server_id\":\"A\"}\r\n");
+	const struct slice dedicated = SLICE("INFO {\"server_id\":\"B\",\"route_account\":\"$SYS\"}\r\n");
+	say(1, greeting, 0);
+	say(0, dedicated, 0);
+	assert_string_equal(say(1, SLICE("RMSG $NRG.AE.g $NRG.R.i 2\r\nhi\r\n"), 0), "MSG $NRG.AE.g hi");
+	forget(state);
+	say(0, greeting, 0);
+	say(0, dedicated, 0); /* gossip about another route */
+	assert_string_equal(say(0, SLICE("RMSG\t$G \torders\t2\r\nhi\r\n"), 0), "MSG orders hi");
+	assert_string_equal(say(0, SLICE("LMSG leaf $G orders 2\r\nhi\r\n"), 0), "MSG orders hi");
+	assert_string_equal(say(0, SLICE("HMSG\t$G\torders  12\t 14\r\nNATS/1.0\r\n\r\nhi\r\n"), 0), "MSG orders hi");
+}
+
+/* Each string is a message's type, followed by its body. */
+#define PG(side, ...) say_postgres(side, (const struct slice[]){ __VA_ARGS__, SLICE_NONE })
+#define PG_COLUMN(name, type) SLICE("T\0\1" name "\0" "\0\0\0\0\0\0" "\0\0" type "\0\0\0\0\0\0" "\0\0")
+#define PG_BIND(portal, statement) SLICE("B" portal "\0" statement "\0" "\0\0" "\0\0" "\0\1\0\1")
+#define PG_EXECUTE(portal) SLICE("E" portal "\0" "\0\0\0\0")
+#define PG_ROW SLICE("D\0\1\0\0\0\4" "1234"), SLICE("CSELECT 1\0")
+
+static const char *say_postgres(int side, const struct slice *messages)
+{
+	struct buf bytes = BUF_EMPTY;
+	if (!talk.framing)
+		say(0, SLICE("\0\0\0\x10\0\3\0\0user\0a\0\0"), 0);
+	for (; messages->s; messages++) {
+		buf_add(&bytes, (char[]){ messages->s[0], 0, 0, 0, (char)(messages->n + 3) }, 5);
+		buf_slice(&bytes, payload_skip(*messages, 1));
+	}
+	const char *text = say(side, buf_as_slice(&bytes), 0);
+	buf_done(&bytes);
+	return text;
+}
+
+static void test_rows_have_the_columns_of_their_statement(void **state)
+{
+	(void)state;
+	const struct slice sync = SLICE("S"), ready = SLICE("ZI");
+	PG(0, SLICE("Pa\0select a\0\0\0"), SLICE("DSa\0"), SLICE("P\0select b\0\0\0"), SLICE("DS\0"), SLICE("H"));
+	PG(1, SLICE("1"), PG_COLUMN("a", "\0\x17"), SLICE("1"), PG_COLUMN("b", "\0\x19"));
+	PG(0, PG_BIND("", "a"), PG_EXECUTE(""), sync, PG_BIND("p", ""), PG_BIND("", "a"), PG_EXECUTE("p"), PG_EXECUTE(""), sync);
+	assert_string_equal(PG(1, PG_ROW, ready, PG_ROW, PG_ROW, ready), "a=825373492; b=1234; a=825373492");
+
+	PG(0, PG_BIND("", ""), PG_EXECUTE(""), PG_BIND("", ""), PG_EXECUTE(""), sync, PG_BIND("", "a"), PG_EXECUTE(""), sync);
+	assert_string_equal(PG(1, SLICE("ESERROR\0\0"), ready, PG_ROW, ready), "ERROR; a=825373492");
+
+	PG(0, SLICE("P\0copy\0\0\0"), PG_BIND("", ""), PG_EXECUTE(""), sync, SLICE("c"), sync);
+	PG(1, SLICE("CCOPY 0\0"), ready);
+	PG(0, PG_BIND("", ""), PG_EXECUTE(""), PG_BIND("", "a"), PG_EXECUTE(""), sync);
+	assert_string_equal(PG(1, PG_ROW, PG_ROW, ready), "(4 bytes); a=825373492");
+}
+
 /* The block first enlarges the table to 64 kB, and then has 21,000 bytes of metadata before the path. */
 static void test_large_headers_keep_their_names(void **state)
 {
@@ -280,6 +334,8 @@ int main(void)
 		cmocka_unit_test_teardown(test_look_alikes_are_neither_postgres_nor_nats, forget),
 		cmocka_unit_test_teardown(test_a_missed_statement_is_not_guessed, forget),
 		cmocka_unit_test_teardown(test_nats_routes_name_subjects_without_accounts, forget),
+		cmocka_unit_test_teardown(test_a_nats_route_may_have_one_account, forget),
+		cmocka_unit_test_teardown(test_rows_have_the_columns_of_their_statement, forget),
 		cmocka_unit_test_teardown(test_large_headers_keep_their_names, forget),
 		cmocka_unit_test_teardown(test_an_endless_message_is_not_buffered, forget),
 		cmocka_unit_test_teardown(test_encrypted_bytes_get_no_name, forget),

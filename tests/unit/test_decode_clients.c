@@ -13,7 +13,7 @@ enum { PACKET_HEAD = 3, FILE_MAX = 1 << 20, SPLITS = 40 };
 
 static const char *const clients[] = {
 	"postgres-psql", "postgres-psycopg2", "postgres-psycopg3", "postgres-asyncpg", "postgres-pgbench",
-	"postgres-refused", "postgres-tls", "nats-js",
+	"postgres-refused", "postgres-tls", "postgres-types", "nats-js",
 };
 
 struct playback {

@@ -1,6 +1,7 @@
 
 #include <stdlib.h>
 
+#include "credentials.h"
 #include "framing.h"
 #include "shorten.h"
 
@@ -10,23 +11,37 @@ static const struct framing *const framings[] = {
 	&framing_http2, &framing_http1, &framing_gob, &framing_json, &framing_length_json, &framing_postgres, &framing_nats,
 };
 
+/* Appends to a string of at most `size` bytes. */
+static void append_label(char *to, size_t size, struct slice label)
+{
+	struct buf text = BUF_EMPTY;
+	buf_str(&text, to);
+	buf_str(&text, *to ? "; " : "");
+	credentials_print_label(&text, label);
+	shorten_copy(to, size, slice_of(buf_cstr(&text)));
+	buf_done(&text);
+}
+
 void decoded_add(struct decoded *d, const char *name, const char *title, struct slice fields)
 {
 	struct buf text = BUF_EMPTY;
-	if (d->messages++)
-		buf_printf(&text, "%s; ", d->text);
-	else
-		shorten_copy(d->name, sizeof d->name, slice_of(name));
-	buf_printf(&text, "%s%s", title, *title && fields.n ? " " : "");
+	if (!d->messages++) {
+		d->name[0] = d->text[0] = '\0';
+		append_label(d->name, sizeof d->name, slice_of(name));
+	}
+	buf_str(&text, title);
+	buf_str(&text, *title && fields.n ? " " : "");
 	buf_slice(&text, fields);
-	shorten_copy(d->text, sizeof d->text, slice_of(buf_cstr(&text)));
+	append_label(d->text, sizeof d->text, slice_of(buf_cstr(&text)));
 	buf_done(&text);
 }
 
 void decoded_set_context(struct decoded *d, const char *text)
 {
-	if (!d->messages)
-		shorten_copy(d->text, sizeof d->text, slice_of(text));
+	if (d->messages)
+		return;
+	d->text[0] = '\0';
+	append_label(d->text, sizeof d->text, slice_of(text));
 }
 
 void decoded_add_part(struct decoded *d, struct slice label)

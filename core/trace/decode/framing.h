@@ -89,7 +89,6 @@ struct reading {
 
 struct framing {
 	size_t state_size;
-	bool has_secrets; /* such as passwords, so only the labels of its packets are recorded, and never their bytes */
 	/* Whether a message begins here. It must be strict, because the bytes may come from any point of any stream. */
 	bool (*recognizes)(const struct reading *, struct slice);
 	/* The size of the unit that begins here, which may exceed these bytes; or UNIT_INCOMPLETE or UNIT_INVALID. */
@@ -107,7 +106,7 @@ struct framing {
 extern const struct framing framing_http1, framing_http2, framing_gob, framing_json, framing_length_json;
 extern const struct framing framing_websocket, framing_postgres, framing_nats;
 
-/* Reports a message as its title, followed by its fields. Either may be empty. */
+/* Reports a message as its title, followed by its fields. Either may be empty. These functions hide credentials. */
 void decoded_add(struct decoded *, const char *name, const char *title, struct slice fields);
 /* Reports the beginning of a message whose end may never be seen. */
 void decoded_add_part(struct decoded *, struct slice label);

@@ -70,7 +70,9 @@ static bool http1_header_begins(struct slice head, const char *name_and_colon, c
 static bool http1_recognizes(const struct reading *r, struct slice s)
 {
 	(void)r;
-	if (!payload_span(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))
+	size_t method = payload_span(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
+	struct slice target = payload_skip(s, method);
+	if (!method || !payload_span(target, " /") || payload_begins(target, " HTTP/"))
 		return false;
 	struct slice line = payload_take_line(&s);
 	size_t version = strlen(" HTTP/1.1");

@@ -6,13 +6,23 @@
 #include "shorten.h"
 
 struct nats {
-	bool is_route;                        /* so an account precedes each subject */
+	bool is_route;                        /* so an account precedes each subject, unless the route has only one */
+	bool has_one_account;
+	bool has_info[2];                     /* by side. A later INFO is gossip about other routes */
 	char subscription[DECODED_NAME_SIZE]; /* the last one in this packet */
 };
 
+/* Fields are separated by spaces or tabs. */
+static struct slice nats_take_word(struct slice *line)
+{
+	struct slice word = text_before(text_before(*line, ' '), '\t');
+	*line = payload_skip(*line, word.n + payload_span(payload_skip(*line, word.n), " \t"));
+	return word;
+}
+
 static bool nats_is_one_of(struct slice line, const char *operations)
 {
-	struct slice word = text_before(line, ' ');
+	struct slice word = nats_take_word(&line);
 	for (struct slice rest = slice_of(operations), next; (next = text_take(&rest, ' ')).n;)
 		if (next.n == word.n && strncasecmp(next.s, word.s, word.n) == 0)
 			return true;
@@ -22,10 +32,11 @@ static bool nats_is_one_of(struct slice line, const char *operations)
 /* Removes the number at the end of the line. Negative if there is none. */
 static int64_t nats_take_size(struct slice *line)
 {
-	const char *space = memrchr(line->s, ' ', line->n);
-	struct slice digits = space ? payload_skip(*line, (size_t)(space + 1 - line->s)) : SLICE("");
+	struct slice rest = *line, digits = nats_take_word(&rest);
+	while (rest.n)
+		digits = nats_take_word(&rest);
 	int64_t size;
-	line->n -= digits.n + (space != NULL);
+	line->n = (size_t)(digits.s - line->s);
 	return slice_int(digits, &size) && size < UNIT_SIZE_MAX ? size : -1;
 }
 
@@ -89,17 +100,26 @@ static void nats_report(struct reading *r, struct slice line, struct slice subje
 static void nats_take(struct reading *r, struct unit u)
 {
 	struct nats *nats = r->state;
-	struct slice content = u.start, line = payload_take_line(&content), words = text_after(line, " ");
+	struct slice content = u.start, line = payload_take_line(&content), words = line, operation = nats_take_word(&words);
 	nats->is_route |= nats_is_one_of(line, "RS+ RMSG");
-	struct slice subject = text_before(nats->is_route ? text_after(words, " ") : words, ' ');
+	if (nats_is_one_of(line, "INFO") && !nats->has_info[r->side]) {
+		nats->has_info[r->side] = true;
+		nats->has_one_account |= !nats->is_route && body_json_member(words, "route_account").n > strlen("\"\"");
+	}
+	if (nats->is_route && nats_is_one_of(line, "LMSG")) /* it begins with the cluster of its origin */
+		nats_take_word(&words);
+	struct slice subject = nats_take_word(&words), second = nats_take_word(&words);
+	nats->has_one_account |= !words.n && nats_is_one_of(line, "RMSG"); /* in case a sample has missed the INFO */
+	if (nats->is_route && !nats->has_one_account)
+		subject = second;
 	if (u.size > u.start.n - content.n)
 		nats_report(r, line, subject, content);
 	else if (nats_is_one_of(line, "-ERR"))
 		decoded_add(r->out, "-ERR", "", line);
 	else if (nats_is_one_of(line, "SUB") && !payload_begins(subject, "_INBOX."))
 		shorten_copy(nats->subscription, sizeof nats->subscription, subject);
-	else if (!r->out->text[0]) /* only the operation, because CONNECT has the credentials */
-		shorten_copy(r->out->text, sizeof r->out->text, text_before(line, ' '));
+	else if (!r->out->text[0])
+		shorten_copy(r->out->text, sizeof r->out->text, operation);
 }
 
 static void nats_end_packet(struct reading *r)
@@ -110,6 +130,6 @@ static void nats_end_packet(struct reading *r)
 	nats->subscription[0] = '\0';
 }
 
-const struct framing framing_nats = { .state_size = sizeof(struct nats), .has_secrets = true,
+const struct framing framing_nats = { .state_size = sizeof(struct nats),
 	.recognizes = nats_recognizes, .measure = nats_measure, .take = nats_take, .end_packet = nats_end_packet,
 	.lose = nats_end_packet };

@@ -1,22 +1,47 @@
 /* framing_postgres.c - PostgreSQL's protocol, version 3 (its manual, "Message Formats"). A statement is reported when
- * its parameters are bound, and a result when its command completes. Logging in and preparing are not messages. */
+ * its parameters are bound, and a result when its command completes. Logging in and preparing are not messages.
+ *
+ * Drivers have a statement described once, and pipeline their requests. So a queue of the open requests tells which
+ * statement a reply is about. */
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "framing.h"
 
 enum { PG_HEADER = 5, PG_OPENING_HEADER = 8, PG_VERSION = 3, PG_CANCEL = 80877102, PG_SSL, PG_GSS };
-enum { PG_SASL_FINAL = 12, PG_BOOL = 16, PG_INT8 = 20, PG_INT4 = 23, PG_LIKELY_INTEGER = 1 << 24, PG_STATEMENTS = 128 };
+enum { PG_SASL_FINAL = 12, PG_OBJECTS = 128, PG_QUEUE_MAX = 1 << 20 };
+enum pg_type { /* from the catalogue pg_type */
+	PG_BOOL = 16, PG_BYTEA, PG_NAME = 19, PG_INT8, PG_INT2, PG_INT4 = 23, PG_TEXT = 25, PG_OID, PG_JSON = 114,
+	PG_FLOAT4 = 700, PG_FLOAT8, PG_CHAR = 1042, PG_VARCHAR, PG_NUMERIC = 1700, PG_JSONB = 3802,
+	PG_FIRST_USER_TYPE = 16384
+};
+
+/* What a request is about. */
+struct pg_request {
+	char type;
+	uint64_t statement; /* the hash of its name */
+	uint64_t version;   /* of its definition, since a name can be used again; 0: unknown */
+	uint64_t text;      /* a bit for each column of the result that is known to be in that format */
+};
+
+/* A statement, or a portal, which is a statement with its parameters bound. */
+struct pg_object {
+	uint64_t name_hash;
+	struct pg_request target;
+	struct buf definition; /* the start of its SQL, a zero byte, and the types of its parameters */
+	struct buf columns;    /* its RowDescription */
+	uint64_t described;    /* the version that has these columns */
+};
 
 struct postgres {
 	bool knows_client, is_intact, awaits_encryption, is_replicating;
 	int client_side;
-	struct pg_statement {
-		uint64_t name_hash;
-		struct buf definition; /* the start of its SQL, a zero byte, and the types of its parameters */
-	} statement[PG_STATEMENTS];
-	size_t statements_seen, row_count;
-	struct buf columns, rows; /* of the current result: its RowDescription, and the start of its label */
+	struct pg_object object[PG_OBJECTS];
+	struct buf queue; /* of struct pg_request */
+	size_t answered;  /* bytes of the queue */
+	size_t objects_seen, definitions, row_count;
+	struct buf columns, rows; /* of the current result: a simple query's RowDescription, and the start of its label */
 };
 
 /* Past the end of a message, a field is zero or empty. */
@@ -27,25 +52,74 @@ static uint64_t pg_int(struct slice *s, size_t bytes)
 	return value;
 }
 
-/* Takes a value. Where its type is unknown, a small binary number counts as an integer. */
-static void pg_print_value(struct buf *b, struct slice *values, uint64_t type, bool is_surely_binary)
+static void pg_skip_value(struct slice *values)
+{
+	size_t size = pg_int(values, 4);
+	*values = payload_skip(*values, size == UINT32_MAX ? 0 : size);
+}
+
+/* With the fewest digits that give the same number. */
+static void pg_print_float(struct buf *b, struct slice s)
+{
+	union { uint64_t bits; double value; } wide = { big_endian_at(s.s, s.n) };
+	union { uint32_t bits; float value; } narrow = { (uint32_t)wide.bits };
+	double value = s.n == 4 ? narrow.value : wide.value;
+	char text[32];
+	for (int digits = s.n == 4 ? 6 : 15; digits <= 17; digits++) {
+		snprintf(text, sizeof text, "%.*g", digits, value);
+		if ((s.n == 4 ? strtof(text, NULL) : strtod(text, NULL)) == value)
+			break;
+	}
+	buf_str(b, text);
+}
+
+/* Its digits have the base 10,000. False if it is not a finite number of a readable length. */
+static bool pg_print_numeric(struct buf *b, struct slice s)
+{
+	enum { NEGATIVE = 0x4000, PLACES_MAX = 100 };
+	uint64_t count = pg_int(&s, 2);
+	int weight = (int16_t)pg_int(&s, 2), sign = (int)pg_int(&s, 2), scale = (int)pg_int(&s, 2);
+	if (s.n != 2 * count || (sign & ~NEGATIVE) || abs(weight) > PLACES_MAX || scale > PLACES_MAX)
+		return false;
+	int top = weight > 0 ? weight : 0;
+	buf_str(b, sign ? "-" : "");
+	for (int place = top; 4 * place > -scale - 4; place--)
+		buf_printf(b, place == -1 ? ".%0*d" : "%0*d", place == top ? 1 : 4, place <= weight ? (int)pg_int(&s, 2) : 0);
+	b->n -= (size_t)(-scale & 3);
+	b->s[b->n] = '\0';
+	return true;
+}
+
+/* Takes a value. A binary number may look like text, so without its type only its size is shown. */
+static void pg_print_value(struct buf *b, struct slice *values, uint64_t type, bool is_binary)
 {
 	size_t size = pg_int(values, 4);
 	struct slice s = payload_start(*values, size < DECODED_TEXT_SIZE ? size : DECODED_TEXT_SIZE);
-	bool is_word = s.n == size && (size == 1 || size == 2 || size == 4 || size == 8);
-	int64_t n = is_word ? (int64_t)(big_endian_at(s.s, size) << (64 - 8 * size)) >> (64 - 8 * size) : INT64_MAX;
+	bool is_word = s.n == size && is_binary && (size == 2 || size == 4 || size == 8);
 	bool is_decimal = size && payload_span(s, "-.0123456789") == size;
-	bool is_integer = is_word && type >= PG_INT8 && type <= PG_INT4 && (is_surely_binary || !is_decimal);
+	bool may_be_text = !is_word || type == PG_TEXT || type == PG_CHAR || type == PG_VARCHAR || type == PG_JSON ||
+		type == PG_BYTEA || type == PG_NAME || (type >= PG_FIRST_USER_TYPE && !is_decimal); /* such as an enum */
 	*values = payload_skip(*values, size == UINT32_MAX ? 0 : size);
+	if (is_binary && type == PG_JSONB && payload_begins(s, "\1")) { /* its version */
+		s = payload_skip(s, 1);
+		size--;
+		may_be_text = true;
+	}
 	if (size == UINT32_MAX)
 		buf_str(b, "NULL");
 	else if (type == PG_BOOL && size == 1)
 		buf_str(b, payload_span(s, "\1tTyY1") ? "true" : "false");
-	else if (is_integer || (!type && !payload_is_text(s) && n > -PG_LIKELY_INTEGER && n < PG_LIKELY_INTEGER))
-		buf_int(b, n);
-	else if (is_decimal)
+	else if (is_word && (type == PG_INT2 || type == PG_INT4 || type == PG_INT8))
+		buf_int(b, (int64_t)(big_endian_at(s.s, size) << (64 - 8 * size)) >> (64 - 8 * size));
+	else if (is_word && type == PG_OID)
+		buf_int(b, (int64_t)big_endian_at(s.s, size));
+	else if (is_word && (type == PG_FLOAT4 || type == PG_FLOAT8))
+		pg_print_float(b, s);
+	else if (is_binary && type == PG_NUMERIC && size >= 8 && pg_print_numeric(b, s))
+		return;
+	else if (is_decimal && may_be_text)
 		buf_slice(b, s);
-	else if (!size || payload_is_text(s))
+	else if (!size || (may_be_text && payload_is_text(s)))
 		buf_printf(b, "'%.*s%s'", SLICE_ARG(s), s.n < size ? "..." : "");
 	else
 		body_print_size(b, size);
@@ -72,10 +146,8 @@ static void pg_print_sql(struct buf *b, struct slice definition, struct slice bi
 		struct slice token = sql_take_token(&sql), value = values, type = payload_skip(definition, 2);
 		bool is_bound = token.s[0] == '$' && slice_int(payload_skip(token, 1), &n) && n && n <= count;
 		struct slice format = payload_skip(bind, is_bound && formats > 1 ? 2 * (size_t)(n - 1) : 0);
-		for (; is_bound && n > 1 && value.n; n--, type = payload_skip(type, 4)) {
-			size_t size = pg_int(&value, 4);
-			value = payload_skip(value, size == UINT32_MAX ? 0 : size);
-		}
+		for (; is_bound && n > 1 && value.n; n--, type = payload_skip(type, 4))
+			pg_skip_value(&value);
 		if (is_bound && value.n >= 4)
 			pg_print_value(b, &value, pg_int(&type, 4), formats && pg_int(&format, 2));
 		else if (!payload_span(token, token.n > 1 ? "-/" : BODY_SPACES))
@@ -86,22 +158,87 @@ static void pg_print_sql(struct buf *b, struct slice definition, struct slice bi
 }
 
 /* A new name displaces the oldest one. */
-static struct pg_statement *pg_statement_of(struct postgres *pg, struct slice name)
+static struct pg_object *pg_object_of(struct postgres *pg, uint64_t name_hash)
 {
-	uint64_t hash = hash_bytes(1, name.s, name.n);
-	for (int i = 0; i < PG_STATEMENTS; i++)
-		if (pg->statement[i].name_hash == hash)
-			return &pg->statement[i];
-	struct pg_statement *s = &pg->statement[pg->statements_seen++ % PG_STATEMENTS];
-	s->name_hash = hash;
-	s->definition.n = 0;
-	return s;
+	for (int i = 0; i < PG_OBJECTS; i++)
+		if (pg->object[i].name_hash == name_hash)
+			return &pg->object[i];
+	struct pg_object *o = &pg->object[pg->objects_seen++ % PG_OBJECTS];
+	o->name_hash = name_hash;
+	o->target = (struct pg_request){ .statement = name_hash };
+	o->described = o->definition.n = o->columns.n = 0;
+	return o;
 }
+
+/* Takes a name. `kind` is 'S' for a statement, or 'P' for a portal. */
+static struct pg_object *pg_take_object(struct postgres *pg, struct slice *body, uint64_t kind)
+{
+	struct slice name = text_take(body, '\0');
+	return pg_object_of(pg, hash_bytes(kind, name.s, name.n));
+}
+
+static void pg_keep(struct buf *b, struct slice s)
+{
+	b->n = 0;
+	buf_slice(b, s);
+}
+
+/* --- open requests --- */
+
+/* All zero if none is known. */
+static struct pg_request pg_oldest_request(const struct postgres *pg)
+{
+	struct pg_request request = { 0 };
+	if (pg->answered < pg->queue.n)
+		memcpy(&request, pg->queue.s + pg->answered, sizeof request);
+	return request;
+}
+
+/* A Bind ends with the formats of the result's columns. A single one applies to all, and none means text. */
+static uint64_t pg_text_columns(struct slice bind)
+{
+	size_t formats = pg_int(&bind, 2);
+	bind = payload_skip(bind, 2 * formats);
+	for (uint64_t values = pg_int(&bind, 2); values && bind.n; values--)
+		pg_skip_value(&bind);
+	uint64_t binary = bind.n ? 0 : UINT64_MAX; /* the end of a long message is not kept */
+	formats = pg_int(&bind, 2);
+	for (size_t i = 0; i < formats && i < 64; i++)
+		binary |= pg_int(&bind, 2) << i;
+	return ~(formats == 1 ? -binary : binary);
+}
+
+/* Keeps a description with its statement, and removes the requests that this reply ends. After an error, the server
+ * skips all requests up to a Sync. */
+static void pg_match_reply(struct postgres *pg, char type, struct slice body)
+{
+	struct pg_request request = pg_oldest_request(pg);
+	struct pg_object *s = request.type == 'D' ? pg_object_of(pg, request.statement) : NULL;
+	if (s && type == 'T') {
+		pg_keep(&s->columns, body);
+		s->described = request.version;
+	} else if (s && type == 't' && s->definition.n && s->target.version == request.version) {
+		s->definition.n = strlen(s->definition.s);
+		buf_char(&s->definition, '\0');
+		buf_slice(&s->definition, body);
+	}
+	for (; type == 'Z' && !strchr("SQF", request.type); request = pg_oldest_request(pg))
+		pg->answered += sizeof request;
+	if ((s && strchr("Tn", type)) || (request.type == 'E' && strchr("CsI", type)) || (request.type && type == 'Z'))
+		pg->answered += sizeof request;
+	if (pg->answered > pg->queue.n / 2) {
+		memmove(pg->queue.s, pg->queue.s + pg->answered, pg->queue.n -= pg->answered);
+		pg->answered = 0;
+	}
+}
+
+/* --- messages --- */
 
 /* This and pg_take_reply print what a unit says. If it is a message, they return a text that begins with its type. */
 static struct slice pg_take_request(struct postgres *pg, char type, struct slice body, struct buf *text)
 {
 	uint64_t code = type ? 0 : pg_int(&body, 4);
+	struct pg_request request = { 0 };
 	if (code == PG_SSL || code == PG_GSS) {
 		buf_str(text, code == PG_SSL ? "SSL request" : "GSS request");
 		pg->awaits_encryption = true;
@@ -115,37 +252,56 @@ static struct slice pg_take_request(struct postgres *pg, char type, struct slice
 		pg_print_sql(text, payload_skip(body, payload_span(body, ";")), SLICE(""));
 		buf_str(text, text->n ? "" : "empty query");
 	} else if (type == 'P') {
-		struct pg_statement *s = pg_statement_of(pg, text_take(&body, '\0'));
-		s->definition.n = 0;
-		buf_slice(&s->definition, body);
+		struct pg_object *s = pg_take_object(pg, &body, 'S');
+		s->target.version = ++pg->definitions;
+		pg_keep(&s->definition, body);
 		buf_str(text, "PREPARE ");
 		pg_print_sql(text, body, SLICE(""));
 	} else if (type == 'B') {
-		text_take(&body, '\0'); /* the portal */
-		struct slice name = text_take(&body, '\0');
-		pg_print_sql(text, buf_as_slice(&pg_statement_of(pg, name)->definition), body);
+		struct pg_object *portal = pg_take_object(pg, &body, 'P');
+		struct slice name = text_before(body, '\0');
+		const struct pg_object *s = pg_take_object(pg, &body, 'S');
+		portal->target = s->target;
+		portal->target.text = pg_text_columns(body);
+		pg_print_sql(text, buf_as_slice(&s->definition), body);
 		if (!text->n)
 			buf_printf(text, "EXECUTE %.*s", SLICE_ARG(name.n ? name : SLICE("unnamed statement")));
+	} else if (type == 'D' || type == 'E') {
+		uint64_t kind = type == 'D' ? pg_int(&body, 1) : 'P';
+		request = pg_take_object(pg, &body, kind)->target;
+	} else if (type == 'c' || type == 'f') { /* the server has ignored a Sync that came during this COPY */
+		if (pg_oldest_request(pg).type == 'E')
+			pg->queue.n = pg->answered + sizeof request;
 	} else if (type == 'p' || type == 'X') {
 		buf_str(text, type == 'p' ? "credentials (hidden)" : "log out");
 	} else {
 		buf_str(text, type == 'S' ? "sync" : "");
 	}
+	if (pg->queue.n >= PG_QUEUE_MAX)
+		pg->queue.n = pg->answered = 0;
+	request.type = type;
+	if (type && strchr("DESQF", type))
+		buf_add(&pg->queue, &request, sizeof request);
 	return type == 'Q' || type == 'B' || code == PG_CANCEL ? buf_as_slice(text) : SLICE("");
 }
 
 static void pg_take_row(struct postgres *pg, struct slice row)
 {
 	enum { BEFORE_TYPE = 6, TYPE_TO_FORMAT = 10 };
-	struct slice columns = payload_skip(buf_as_slice(&pg->columns), 2);
+	struct pg_request request = pg_oldest_request(pg);
+	const struct pg_object *s = request.type == 'E' ? pg_object_of(pg, request.statement) : NULL;
+	struct slice columns = buf_as_slice(s ? &s->columns : &pg->columns);
+	if (pg_int(&columns, 2) != pg_int(&row, 2) || (s && s->described != request.version))
+		columns = SLICE("");
 	const char *separator = pg->row_count++ ? ", " : "";
-	for (pg_int(&row, 2); row.n >= 4 && pg->rows.n < DECODED_TEXT_SIZE; separator = " ") {
+	for (int i = 0; row.n >= 4 && pg->rows.n < DECODED_TEXT_SIZE; i++, separator = " ") {
 		struct slice name = text_take(&columns, '\0'), type = payload_skip(columns, BEFORE_TYPE);
 		buf_str(&pg->rows, separator);
 		if (name.n && !slice_is(name, "?column?"))
 			buf_printf(&pg->rows, "%.*s=", SLICE_ARG(name));
 		columns = payload_skip(type, TYPE_TO_FORMAT);
-		pg_print_value(&pg->rows, &row, pg_int(&type, 4), pg_int(&columns, 2));
+		bool is_binary = !columns.n || pg_int(&columns, 2); /* unless it is known to be text */
+		pg_print_value(&pg->rows, &row, pg_int(&type, 4), s ? !(request.text >> i % 64 & 1) : is_binary);
 	}
 }
 
@@ -169,9 +325,9 @@ static void pg_print_result(struct buf *b, struct postgres *pg, struct slice tag
 static struct slice pg_take_reply(struct postgres *pg, char type, struct slice body, struct buf *text)
 {
 	struct slice name = SLICE("");
+	pg_match_reply(pg, type, body);
 	if (type == 'T') {
-		pg->columns.n = 0;
-		buf_slice(&pg->columns, body);
+		pg_keep(&pg->columns, body);
 	} else if (type == 'D') {
 		pg_take_row(pg, body);
 		buf_printf(text, "part: result from row %zu", pg->row_count);
@@ -194,19 +350,15 @@ static struct slice pg_take_reply(struct postgres *pg, char type, struct slice b
 	} else if (strchr("1GWZ", type)) {
 		buf_str(text, type == '1' ? "prepared" : "ready");
 	}
-	if (strchr("CsEZ", type))
+	if (strchr("2CsEZ", type))
 		pg->columns.n = pg->rows.n = pg->row_count = 0;
 	return name;
 }
 
-/* Shows no value that follows the word "password", as in ALTER ROLE. */
 static void pg_report(struct reading *r, struct slice name, const char *suffix, const char *text)
 {
-	const char *word = strcasestr(text, "password"), *secret = word ? strpbrk(word, "'$=") : NULL;
-	size_t shown = secret ? (size_t)(secret - text) + (*secret == '=') : strlen(text);
 	struct buf label = BUF_EMPTY;
-	body_print(&label, (struct unit){ { text, shown }, shown });
-	buf_str(&label, secret ? "(hidden)" : "");
+	body_print(&label, (struct unit){ slice_of(text), strlen(text) });
 	char type[CALL_NAME_SIZE];
 	struct slice keyword = payload_start(payload_type_of(payload_skip(name, payload_span(name, "("))), sizeof type / 2);
 	snprintf(type, sizeof type, "%.*s%s", SLICE_ARG(keyword), suffix);
@@ -292,23 +444,28 @@ static int64_t postgres_measure(struct reading *r, struct slice s)
 	return is_server && pg->awaits_encryption && payload_span(s, "SGN") ? 1 : pg_message_size(s, is_server);
 }
 
-/* Clients redefine the unnamed statement all the time, but hardly ever a named one. */
+/* Clients redefine the unnamed statement and portal all the time, but hardly ever a named one. */
 static void postgres_lose(struct reading *r)
 {
 	struct postgres *pg = r->state;
 	pg->is_intact = pg->awaits_encryption = false;
-	pg->columns.n = pg->rows.n = pg->row_count = pg_statement_of(pg, SLICE(""))->definition.n = 0;
+	pg->columns.n = pg->rows.n = pg->row_count = pg->queue.n = pg->answered = 0;
+	pg_take_object(pg, &SLICE(""), 'S')->name_hash = 0;
+	pg_take_object(pg, &SLICE(""), 'P')->name_hash = 0;
 }
 
 static void postgres_done(void *state)
 {
 	struct postgres *pg = state;
-	for (int i = 0; i < PG_STATEMENTS; i++)
-		buf_done(&pg->statement[i].definition);
+	for (int i = 0; i < PG_OBJECTS; i++) {
+		buf_done(&pg->object[i].definition);
+		buf_done(&pg->object[i].columns);
+	}
+	buf_done(&pg->queue);
 	buf_done(&pg->columns);
 	buf_done(&pg->rows);
 }
 
-const struct framing framing_postgres = { .state_size = sizeof(struct postgres), .has_secrets = true,
+const struct framing framing_postgres = { .state_size = sizeof(struct postgres),
 	.recognizes = postgres_recognizes, .measure = postgres_measure, .take = postgres_take, .lose = postgres_lose,
 	.done = postgres_done };

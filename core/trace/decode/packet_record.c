@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "credentials.h"
 #include "framing.h"
 #include "payload_text.h"
 
@@ -25,6 +26,8 @@ struct recorded_connection {
 	bool knows_seq[2];
 	uint32_t next_seq[2];
 	struct conversation conversation;
+	struct credential_scan credentials[2];
+	bool has_credentials;
 };
 
 /* How a packet was described. Its retransmissions cannot be decoded again, because the conversation has moved on. */
@@ -40,6 +43,7 @@ struct recorder_tables {
 	struct original_packet original[ORIGINALS];
 	uint64_t packets;
 	bool has_length_prefixes; /* in any connection so far */
+	struct buf shown;         /* what may be recorded of the current packet's bytes */
 };
 
 void packet_recorder_done(struct packet_recorder *r)
@@ -51,6 +55,7 @@ void packet_recorder_done(struct packet_recorder *r)
 			conversation_done(&r->tables->connection[set][way].conversation);
 	for (int i = 0; i < ORIGINALS; i++)
 		buf_done(&r->tables->original[i].members);
+	buf_done(&r->tables->shown);
 	free(r->tables);
 	r->tables = NULL;
 }
@@ -109,9 +114,10 @@ static void print_text_member(struct buf *b, const char *key, struct slice value
 	buf_json_string(b, value);
 }
 
-static struct slice recordable_bytes(const struct recorded_connection *c, const struct packet_summary *p)
+/* A server's text has no secrets that its own line does not explain. The higher port is usually ephemeral. */
+static bool needs_context(const struct recorded_connection *c, const struct packet_summary *p)
 {
-	return c && c->conversation.framing && c->conversation.framing->has_secrets ? SLICE("") : p->start;
+	return c->conversation.framing || (c->client_side < 0 ? p->src_port >= p->dst_port : c->client_side == side_of(p));
 }
 
 static enum payload_form print_unframed(struct buf *b, struct slice bytes)
@@ -139,25 +145,27 @@ static void print_decoded(struct buf *b, const struct decoded *d)
 		buf_str(b, ",\"routine\":true");
 }
 
-static void print_datagram(struct buf *b, const struct packet_summary *p)
+static void print_datagram(struct buf *b, struct buf *shown, const struct packet_summary *p)
 {
 	struct conversation alone = { 0 };
 	struct decoded d = { 0 };
 	conversation_read(&alone, 0, p->start, p->bytes - p->start.n, &d);
 	if (!d.messages)
 		conversation_close(&alone, 0, &d);
-	if (d.messages && !d.breaks_off)
+	bool is_framed = d.messages && !d.breaks_off;
+	credentials_print_packet(shown, &(struct credential_scan){ 0 }, p->start, is_framed || alone.framing);
+	if (is_framed)
 		print_decoded(b, &d);
 	else
-		print_unframed(b, p->start);
+		print_unframed(b, buf_as_slice(shown));
 	conversation_done(&alone);
 }
 
 /* Binary data is labelled with its size, so each of its packets must stay visible. */
 static void print_unframed_segment(struct buf *b, struct recorded_connection *c, const struct packet_summary *p,
-	int64_t now_ns)
+	struct slice shown, int64_t now_ns)
 {
-	enum payload_form form = print_unframed(b, recordable_bytes(c, p));
+	enum payload_form form = print_unframed(b, shown);
 	if (form != PAYLOAD_HEADERS && c->last_side == side_of(p) && now_ns <= c->continues_until_ns)
 		buf_str(b, ",\"continues\":true");
 	else if (form == PAYLOAD_BINARY)
@@ -172,6 +180,11 @@ static void read_new_bytes(struct recorded_connection *c, const struct packet_su
 	int side = side_of(p);
 	int64_t gap = p->is_sampled && c->knows_seq[side] ? (int32_t)(p->seq - c->next_seq[side]) : 0;
 	size_t seen = gap < 0 ? (size_t)-gap : 0;
+	struct credential_scan *scan = &c->credentials[side];
+	if (gap)
+		*scan = (struct credential_scan){ .lacks_context = needs_context(c, p) };
+	else if (!scan->has_lines && c->last_side != side) /* in a protocol without lines, a reply ends a message */
+		*scan = (struct credential_scan){ 0 };
 	if (gap > 0)
 		conversation_read(&c->conversation, side, SLICE(""), (size_t)gap, &(struct decoded){ 0 });
 	if (seen >= p->bytes)
@@ -195,8 +208,12 @@ static bool print_segment(struct buf *b, struct recorder_tables *t, struct recor
 		c->is_closing = true;
 	}
 	bool is_unframed = p->bytes && !d.messages && !d.is_framed;
+	struct credential_scan *scan = &c->credentials[side_of(p)];
+	c->has_credentials |= credentials_print_packet(&t->shown, scan, p->start, !is_unframed);
+	if (p->start.n < p->bytes)
+		*scan = (struct credential_scan){ .lacks_context = needs_context(c, p) };
 	if (is_unframed)
-		print_unframed_segment(b, c, p, now_ns);
+		print_unframed_segment(b, c, p, buf_as_slice(&t->shown), now_ns);
 	else if (p->bytes || d.messages)
 		print_decoded(b, &d);
 	if (!is_unframed)
@@ -233,6 +250,10 @@ static void print_original(struct buf *body, struct recorder_tables *t, struct r
 		print_reset(&original->members, c, p);
 	else
 		c->continues_until_ns = -1;
+	if (p->kind == PACKET_SYN || p->kind == PACKET_SYN_ACK) {
+		c->knows_seq[side_of(p)] = true;
+		c->next_seq[side_of(p)] = p->seq + 1;
+	}
 	c->last_side = side_of(p);
 	c->last_kind = p->kind;
 	buf_slice(body, buf_as_slice(&original->members));
@@ -263,22 +284,22 @@ static void print_retransmission(struct buf *body, struct recorder_tables *t, st
 		buf_str(body, ",\"frequent\":true");
 	else
 		*frequent_until_ns = now_ns + FREQUENT_MS * NS_PER_MS;
+	/* It may begin inside a secret, unless the whole connection is known to have none. */
+	struct credential_scan scan = { .lacks_context = c->has_credentials || c->conversation.framing ||
+		((p->is_sampled || c->client_side < 0) && needs_context(c, p)) };
+	credentials_print_packet(&t->shown, &scan, p->start, false);
 	if (original)
 		buf_slice(body, buf_as_slice(&original->members));
 	else if (p->bytes)
-		print_unframed(body, recordable_bytes(c, p));
+		print_unframed(body, buf_as_slice(&t->shown));
 }
 
-static void print_first_bytes(struct buf *body, const struct packet_summary *p, struct slice bytes)
+static void print_first_bytes(struct buf *body, const struct packet_summary *p, struct buf *shown)
 {
-	char printable[PACKET_TEXT_MAX];
-	struct slice text = { printable, bytes.n < sizeof printable ? bytes.n : sizeof printable };
-	for (size_t i = 0; i < text.n; i++) {
-		char c = bytes.s[i];
-		printable[i] = (c >= ' ' && c <= '~') || c == '\n' ? c : '.';
-	}
+	shown->n = shown->n < PACKET_TEXT_MAX ? shown->n : PACKET_TEXT_MAX;
+	payload_dot(shown->s, shown->n);
 	buf_printf(body, ",\"bytes\":%zu,\"text\":", p->bytes);
-	buf_json_string(body, text);
+	buf_json_string(body, buf_as_slice(shown));
 }
 
 void packet_record(struct buf *body, struct packet_recorder *r, const struct packet_summary *p, int64_t now_ns)
@@ -287,13 +308,14 @@ void packet_record(struct buf *body, struct packet_recorder *r, const struct pac
 		r->tables = xcalloc(1, sizeof *r->tables);
 	buf_printf(body, "{\"type\":\"%s\",\"from\":%d,\"to\":%d", packet_kind_name(p->kind), p->src_port, p->dst_port);
 	struct recorded_connection *c = p->kind == PACKET_UDP ? NULL : connection_of(r->tables, p);
+	r->tables->shown.n = 0;
 	if (!c)
-		print_datagram(body, p);
+		print_datagram(body, &r->tables->shown, p);
 	else if (p->retransmission)
 		print_retransmission(body, r->tables, c, p, now_ns);
 	else
 		print_original(body, r->tables, c, p, now_ns);
 	if (p->bytes)
-		print_first_bytes(body, p, recordable_bytes(c, p));
+		print_first_bytes(body, p, &r->tables->shown);
 	buf_char(body, '}');
 }

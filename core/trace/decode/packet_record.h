@@ -3,7 +3,7 @@
  *   {"type":"data","from":32789,"to":8000,"bytes":243,"text":"POST /replicate HTTP/1.1.\nHost: ..."}
  *
  * `from` and `to` are ports. `text` is the start of the payload, with a dot for each byte that is neither printable
- * ASCII nor a newline; it is empty in a protocol that sends passwords. These members appear only where they apply:
+ * ASCII nor a newline; credentials.h decides what of it is recorded. These members appear only where they apply:
  *
  *   "message":TEXT     the messages that end in this packet (conversation.c), or else its first line
  *   "name":TEXT        what similar messages share, such as the method of a call

@@ -7,6 +7,8 @@
 
 #include "event_types.h"
 #include "node_steps.h"
+#include "old_credentials.h"
+#include "packet_message.h"
 #include "store_meta.h"
 #include "store_ops.h"
 #include "store_tables.h"
@@ -24,6 +26,7 @@ struct store_run {
 	struct arena arena; /* values that were asked for */
 	struct lanes lanes;
 	sqlite3_stmt *page, *select; /* owned; prepared at their first use */
+	struct old_credentials *old; /* owned; NULL unless the file's packets may have credentials */
 };
 
 static int damaged(const struct store_run *r, struct err *err, const char *fmt, ...) PRINTF_LIKE(3, 4);
@@ -161,6 +164,8 @@ struct store_run *store_open(const char *path, struct err *err)
 		store_close(r);
 		return NULL;
 	}
+	if (!store_meta_get(r, STORE_CREDENTIALS).s && store_has_packets(r))
+		r->old = xcalloc(1, sizeof *r->old);
 	return r;
 }
 
@@ -172,6 +177,9 @@ void store_close(struct store_run *r)
 	sqlite3_finalize(r->select);
 	sqlite3_close(r->db);
 	arena_done(&r->arena);
+	if (r->old)
+		buf_done(&r->old->body);
+	free(r->old);
 	free(r->path);
 	free(r);
 }
@@ -346,6 +354,8 @@ static int read_event(const struct store_run *r, sqlite3_stmt *q, struct event *
 		.dst = (int16_t)v[C_DST],
 	};
 	event_type_from_old_wording(e, &r->lanes);
+	if (r->old)
+		old_credentials_hide(r->old, e);
 	return 0;
 }
 

@@ -1,0 +1,229 @@
+#include "credentials.h"
+
+#include <ctype.h>
+#include <strings.h>
+
+#include "framing.h"
+#include "packet_record.h"
+
+enum { PORT_DIGITS = 5, SECRET_HELD = 16 /* bytes that show that a line is inside a secret */ };
+
+/* A list has commas around each name, ignores case, and has '-' for both '-' and '_'. A plain "token" or "key" is
+ * missing on purpose: fencing tokens and the keys of a store are what users come to see. The last name begins Redis's
+ * echo of a command that it does not know. */
+static const char secret_name_endings[] = ",authorization,cookie,api-key,apikey,api-token,auth-token,access-token,"
+	"accesstoken,refresh-token,security-token,session-token,csrf-token,csrftoken,xsrf-token,private-token,vault-token,"
+	"consul-token,websocket-protocol,secret-key,client-secret,password,passwd,\"pass,jwt,args beginning with,";
+static const char login_commands[] = ",hello,migrate,acl,config,sentinel,";
+static const char login_keywords[] = ",auth,auth2,setuser,";
+static const char secret_settings[] = ",requirepass,masterauth,primaryauth,auth-pass,sentinel-pass,tls-key-file-pass,"
+	"tls-client-key-file-pass,";
+
+static char folded(char c)
+{
+	return c == '_' ? '-' : (char)(c | ' ');
+}
+
+/* The length of the first name in the list with which the text ends; or 0. */
+static size_t ending_in(struct slice text, const char *names)
+{
+	if (text.n < 3)
+		return 0;
+	const char *last = text.s + text.n - 1, tail[] = { folded(last[-2]), folded(last[-1]), folded(*last), ',', 0 };
+	while ((names = strstr(names, tail))) {
+		names += 2;
+		size_t n = 0;
+		while (n < text.n && *(names - n) != ',' && *(names - n) == folded(*(last - n)))
+			n++;
+		if (*(names - n) == ',')
+			return n;
+	}
+	return 0;
+}
+
+static bool is_one_of(struct slice word, const char *names)
+{
+	return word.n && ending_in(word, names) == word.n;
+}
+
+/* --- secrets in a line --- */
+
+/* The text follows "://". If it breaks off before an '@', anything but a port may be a password. */
+static struct slice find_uri_password(struct slice text)
+{
+	size_t n = 0;
+	while (n < text.n && !strchr(" \t\"", text.s[n]))
+		n++;
+	struct slice uri = { text.s, n }, user = text_before(uri, ':'), rest = payload_skip(uri, user.n + 1);
+	const char *at = memrchr(rest.s, '@', rest.n);
+	size_t digits = payload_span(rest, "0123456789");
+	bool is_port = digits && digits <= PORT_DIGITS && (digits == rest.n || !isalpha((uint8_t)rest.s[digits])) &&
+		!text_after(text_before(rest, '/'), "@").n;
+	if (is_port || memchr(user.s, '/', user.n) || payload_begins(user, "["))
+		return SLICE("");
+	if (at)
+		return (struct slice){ rest.s, (size_t)(at - rest.s) };
+	return n == text.n || text_after(rest, "..").n ? rest : SLICE("");
+}
+
+/* A string in double quotes, or else the rest of the line. */
+static struct slice find_value(struct slice rest)
+{
+	rest = payload_skip(rest, payload_span(rest, " \t"));
+	size_t quoted = payload_begins(rest, "\"") ? body_json_extent(rest) : 0;
+	return quoted > 1 && !payload_begins(payload_skip(rest, quoted), "; ") ? (struct slice){ rest.s + 1, quoted - 2 } :
+		rest;
+}
+
+/* The first one; or empty. In SQL, a value may come long after the word "password", as in an INSERT. */
+static struct slice find_secret(struct slice line)
+{
+	struct slice secret = SLICE("");
+	bool follows_password = false;
+	for (size_t i = 1; i < line.n && !secret.n; i++) {
+		char c = line.s[i];
+		if ((c | ' ') == 'd')
+			follows_password |= i >= 7 && (line.s[i - 3] | ' ') == 'w' && !strncasecmp(line.s + i - 7, "password", 8);
+		if (c != ':' && c != '=' && !(follows_password && (c == '\'' || c == '$')))
+			continue;
+		struct slice name = { line.s, i }, rest = payload_skip(line, i + 1);
+		while (name.n && strchr(" \"'\\", name.s[name.n - 1]))
+			name.n--;
+		if (c == '\'' || c == '$')
+			secret = payload_skip(line, i);
+		else if (payload_begins(rest, "//") || payload_begins(rest, "\\/\\/"))
+			secret = find_uri_password(payload_skip(rest, payload_span(rest, "\\/")));
+		else if (ending_in(name, secret_name_endings) || (c == '=' && follows_password) ||
+			(payload_begins(rest, "\"") && ending_in(name, ",pass,")))
+			secret = find_value(rest);
+	}
+	return secret;
+}
+
+/* Takes a line of Redis's protocol: one argument, or else an inline command. Returns its secret end; or empty. */
+static struct slice take_command_line(struct credential_command *c, struct slice line, bool is_argument)
+{
+	if (c->secret_arguments > 0)
+		return line;
+	do {
+		line = payload_skip(line, payload_span(line, " \t"));
+		struct slice word = text_before(text_before(line, ' '), '\t');
+		line = payload_skip(line, word.n + 1);
+		if (is_one_of(word, secret_settings))
+			c->secret_arguments = 2; /* including this one */
+		else if (c->may_log_in ? is_one_of(word, login_keywords) : !c->has_name && is_one_of(word, ",auth,"))
+			c->secret_arguments = c->arguments + !is_argument;
+		c->may_log_in |= !c->has_name && is_one_of(word, login_commands);
+		c->has_name = true;
+	} while (line.n && c->may_log_in && c->secret_arguments <= 0);
+	return c->secret_arguments > 0 ? line : SLICE("");
+}
+
+/* --- streams --- */
+
+/* Prints a line from `shown` on, and returns the beginning of its last secret if that reaches its end. */
+static const char *print_line(struct buf *b, struct slice line, const char *shown, struct slice secret_end,
+	bool *has_secret)
+{
+	const char *end = line.s + line.n, *open = NULL;
+	for (line.n -= secret_end.n;;) {
+		struct slice secret = find_secret(line);
+		if (!secret.n && !(secret = secret_end).n)
+			break;
+		const char *after = secret.s + secret.n;
+		if (after > shown) {
+			buf_add(b, shown, secret.s > shown ? (size_t)(secret.s - shown) : 0);
+			buf_str(b, "(hidden)");
+			shown = after;
+		}
+		*has_secret = true;
+		if (after == end) {
+			open = secret.s;
+			break;
+		}
+		line = payload_skip(line, (size_t)(after - line.s));
+	}
+	buf_add(b, shown, shown < end ? (size_t)(end - shown) : 0);
+	return open;
+}
+
+/* An unfinished line is searched again together with its next piece, so only a line's end changes the command. */
+static bool print_stream(struct buf *b, struct credential_scan *s, struct slice bytes)
+{
+	struct buf joined = BUF_EMPTY;
+	bool has_secret = false;
+	while (bytes.n) {
+		struct slice rest = bytes, line = payload_take_line(&rest), piece = { bytes.s, bytes.n - rest.n };
+		struct slice line_end = payload_skip(piece, line.n);
+		size_t held = s->held;
+		if (held) {
+			buf_add(&joined, s->line, held);
+			buf_slice(&joined, piece);
+			line = payload_take_line(&(struct slice){ joined.s, joined.n });
+		}
+		bool is_argument = s->argument_left > 0;
+		struct credential_command c = s->command;
+		int64_t size = 0;
+		bool is_size = !is_argument && payload_span(line, "*$") && slice_int(payload_skip(line, 1), &size);
+		if (!is_argument && !(is_size && line.s[0] == '$'))
+			c = (struct credential_command){ .arguments = size };
+		struct slice secret_end = is_size ? SLICE("") : take_command_line(&c, line, is_argument);
+		bool is_needed = b->n <= DECODED_TEXT_SIZE || !line_end.n; /* no record has room for more */
+		const char *open = is_needed ? print_line(b, line, line.s + held, secret_end, &has_secret) : NULL;
+		buf_slice(b, line_end);
+		s->argument_left -= is_argument ? (int64_t)piece.n : 0;
+		if (open && (size_t)(open - line.s) + SECRET_HELD < line.n)
+			line.n = (size_t)(open - line.s) + SECRET_HELD;
+		s->held = line.n < sizeof s->line ? line.n : sizeof s->line;
+		memcpy(s->line, line.s + line.n - s->held, s->held);
+		bytes = rest;
+		if (!line_end.n)
+			break;
+		if (is_argument && s->argument_left <= 0) {
+			c.arguments -= c.arguments > 0;
+			c.secret_arguments -= c.secret_arguments > 0;
+		}
+		if (is_size && line.s[0] == '$' && size >= 0 && size < UNIT_SIZE_MAX)
+			s->argument_left = size + 2;
+		s->command = c;
+		s->held = 0;
+		s->has_lines = true;
+	}
+	buf_done(&joined);
+	return has_secret;
+}
+
+void credentials_print_label(struct buf *b, struct slice label)
+{
+	print_stream(b, &(struct credential_scan){ 0 }, label);
+}
+
+/* The head of an HTTP message, a JSON object, or a Redis command. */
+static bool begins_message(struct slice s)
+{
+	struct slice after_method = payload_skip(s, payload_span(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"));
+	return payload_begins(s, "HTTP/1.") || payload_begins(s, "{\"") ||
+		(after_method.n < s.n && payload_begins(after_method, " /")) ||
+		(payload_begins(s, "*") && payload_begins(payload_skip(s, payload_span(s, "*0123456789")), "\r\n$"));
+}
+
+/* A decoder has its own buffers, so its packets are searched singly, and kept only if they begin a message. */
+bool credentials_print_packet(struct buf *b, struct credential_scan *s, struct slice payload, bool is_framed)
+{
+	if (!payload.n)
+		return false;
+	bool is_midway = is_framed || s->lacks_context, is_shown = !is_midway || begins_message(payload);
+	bool ends_line = payload.s[payload.n - 1] == '\n', has_secret = false;
+	struct slice start = payload_start(payload, PACKET_TEXT_MAX);
+	if (is_midway && is_shown)
+		*s = (struct credential_scan){ 0 };
+	if (is_shown || !is_framed)
+		has_secret = print_stream(b, s, is_framed ? start : payload);
+	start = payload_skip(start, payload_span(start, "\r\n"));
+	if (!is_shown || (start.n && !payload_is_text(payload_take_line(&start))))
+		b->n = 0;
+	if (is_framed)
+		*s = (struct credential_scan){ 0 };
+	s->lacks_context = (is_framed || !is_shown) && !ends_line;
+	return has_secret;
+}
