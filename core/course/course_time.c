@@ -6,6 +6,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "compare.h"
 #include "scenario_syntax.h"
 #include "timestamp.h"
 
@@ -33,7 +34,7 @@ int course_zone_check(const char *zone, struct err *e)
 		return 0;
 	/* EST has no summer time, Etc/GMT+5 is west of Greenwich, and right/ counts leap seconds: each misleads. */
 	if (strlen(zone) > ZONE_MAX || zone[strspn(zone, ZONE_CHARACTERS)] || !isupper((unsigned char)*zone) ||
-	    !strchr(zone, '/') || strncmp(zone, "Etc/GMT", strlen("Etc/GMT")) == 0)
+	    !strchr(zone, '/') || starts_with(zone, "Etc/GMT"))
 		return err_set(e, "expected UTC or the IANA name of a place, such as America/New_York, but found \"%.*s\"",
 			QUOTED(slice_of(zone)));
 	if (is_zone_file(zone))

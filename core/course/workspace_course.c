@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
 #include "course_copy.h"
 #include "course_text.h"
 #include "course_view.h"
@@ -67,7 +68,7 @@ static int64_t copy_number(const json_t *doc)
 	static const char prefix[] = COURSE_COPIES "/";
 	const char *copy = json_get_string(json_get(doc, "course"), "copy", "");
 	int64_t number;
-	bool valid = strncmp(copy, prefix, strlen(prefix)) == 0 && slice_int(slice_of(copy + strlen(prefix)), &number);
+	bool valid = starts_with(copy, prefix) && slice_int(slice_of(copy + strlen(prefix)), &number);
 	return valid && number > 0 && number < COPY_NUMBER_MAX ? number : 0;
 }
 

@@ -4,35 +4,15 @@
 #include "files.h"
 #include "starter_kit.h"
 
-enum { MANIFEST_MAX = 1 << 20 };
 #define SDK_DEPENDENCY "dlab = { path = \"..\" }"
-
-bool cargo_submission_has_usual_build(struct intake *in, const json_t *build)
-{
-	if (!word_in(starter_kit_build_tool(build), "cargo"))
-		return false;
-	json_t *usual = starter_kit_entry(in, "rust");
-	bool same = json_equal(json_get(usual, "build"), build);
-	json_decref(usual);
-	return same;
-}
-
-static bool manifest_has(struct intake *in, const char *manifest, const char *phrase)
-{
-	struct buf text = BUF_EMPTY;
-	bool found = file_read(intake_path(in, manifest), MANIFEST_MAX, &text, &(struct err){ "" }) == 0 &&
-		strstr(buf_cstr(&text), phrase);
-	buf_done(&text);
-	return found;
-}
 
 bool cargo_submission_has_package(struct intake *in)
 {
 	const char *name = arena_printf(&in->arena, "name = \"%s\"", in->lab);
 	for (size_t i = 0; i < in->files.n; i++) {
 		const char *path = in->files.path[i];
-		if (strcmp(path_name(path), "Cargo.toml") == 0 && manifest_has(in, path, name) &&
-		    (strchr(path, '/') || !manifest_has(in, path, SDK_DEPENDENCY)))
+		if (strcmp(path_name(path), "Cargo.toml") == 0 && intake_file_mentions(in, path, name) &&
+		    (strchr(path, '/') || !intake_file_mentions(in, path, SDK_DEPENDENCY)))
 			return true;
 	}
 	return false;
@@ -43,7 +23,7 @@ bool cargo_submission_is_member(struct intake *in, const char *file)
 	const char *sources = path_parent(&in->arena, file), *package = path_parent(&in->arena, sources);
 	return strcmp(path_name(file), "main.rs") == 0 && strcmp(path_name(sources), "src") == 0 &&
 		strcmp(path_name(package), in->lab) == 0 &&
-		manifest_has(in, path_join(&in->arena, package, "Cargo.toml"), SDK_DEPENDENCY);
+		intake_file_mentions(in, path_join(&in->arena, package, "Cargo.toml"), SDK_DEPENDENCY);
 }
 
 /* Cargo trusts modification times, so it could take the submitted output for that of the submitted source. */
@@ -60,7 +40,7 @@ static int remove_output(struct intake *in, struct err *e)
 
 int cargo_submission_prepare(struct intake *in, const json_t *entry, struct err *e)
 {
-	if (!cargo_submission_has_usual_build(in, json_get(entry, "build")))
+	if (!starter_kit_has_build(in, "rust", "cargo", json_get(entry, "build")))
 		return 0;
 	const char *const manifests[] = { "Cargo.toml", path_join(&in->arena, in->lab, "Cargo.toml") };
 	if (remove_output(in, e) != 0)

@@ -11,16 +11,6 @@ const char *java_submission_folder(struct intake *in)
 	return folder;
 }
 
-bool java_submission_has_usual_build(struct intake *in, const json_t *build)
-{
-	if (!word_in(starter_kit_build_tool(build), "java.mk"))
-		return false;
-	json_t *usual = starter_kit_entry(in, "java");
-	bool same = json_equal(json_get(usual, "build"), build);
-	json_decref(usual);
-	return same;
-}
-
 const char *java_submission_project_of(struct intake *in, const char *file)
 {
 	const char *folder = path_parent(&in->arena, file), *project = folder;
@@ -31,7 +21,7 @@ const char *java_submission_project_of(struct intake *in, const char *file)
 
 int java_submission_prepare(struct intake *in, const json_t *entry, struct err *e)
 {
-	if (!java_submission_has_usual_build(in, json_get(entry, "build")))
+	if (!starter_kit_has_build(in, "java", "java.mk", json_get(entry, "build")))
 		return 0;
 	const char *starter = path_join(&in->arena, in->starters, "java");
 	struct file_list files = file_list_tree(&in->arena, starter);

@@ -23,8 +23,6 @@ int repair_commands(struct intake *, json_t *entry, struct err *reason);
 int repair_files(struct intake *, const json_t *entry, struct err *);
 
 /* --- cargo_submission.c: prepares a submitted Cargo workspace for the build of one lab --- */
-/* Whether the command is the starter's `cargo build` of in->lab. */
-bool cargo_submission_has_usual_build(struct intake *, const json_t *build);
 /* Whether a manifest in any folder declares the package in->lab, and has not lost the folder above it. */
 bool cargo_submission_has_package(struct intake *);
 /* Whether a file is LAB/src/main.rs, in a package that expects the SDK in the folder above it. */
@@ -35,8 +33,6 @@ int cargo_submission_prepare(struct intake *, const json_t *entry, struct err *)
 /* --- java_submission.c: submissions in the layout of a Java project: each lab is a package in src/main/java --- */
 /* The folder of in->lab's package, relative to the project. In the arena. */
 const char *java_submission_folder(struct intake *);
-/* Whether the command is the starter's build of that package. */
-bool java_submission_has_usual_build(struct intake *, const json_t *build);
 /* If a file is directly in that folder of some project, the project's folder; otherwise NULL. In the arena. */
 const char *java_submission_project_of(struct intake *, const char *file);
 /* With the starter's build command: adds java.mk and the SDK's files if they are missing. */

@@ -144,7 +144,7 @@ static void repair_words(struct intake *in, json_t *words, const json_t *build)
 
 static const char *lab_folder(struct intake *in, const json_t *build)
 {
-	return java_submission_has_usual_build(in, build) ? java_submission_folder(in) : in->lab;
+	return starter_kit_has_build(in, "java", "java.mk", build) ? java_submission_folder(in) : in->lab;
 }
 
 /* Platforms drop the folders when a student uploads files one by one. */
@@ -154,7 +154,7 @@ static bool lost_lab_folder(struct intake *in, const json_t *build)
 		return false;
 	if (word_in(starter_kit_build_tool(build), "java.mk rust.mk"))
 		return true;
-	if (cargo_submission_has_usual_build(in, build))
+	if (starter_kit_has_build(in, "rust", "cargo", build))
 		return !cargo_submission_has_package(in);
 	struct buf text = BUF_EMPTY;
 	bool own_makefile = file_read(intake_path(in, "Makefile"), SCRIPT_BYTES, &text, &(struct err){ "" }) == 0 ?

@@ -49,7 +49,15 @@ const char *starter_kit_build_tool(const json_t *build)
 	return program ? program : "";
 }
 
-static bool file_mentions(struct intake *in, const char *file, const char *phrase)
+bool starter_kit_has_build(struct intake *in, const char *language, const char *tool, const json_t *build)
+{
+	json_t *usual = word_in(starter_kit_build_tool(build), tool) ? starter_kit_entry(in, language) : NULL;
+	bool same = json_equal(json_get(usual, "build"), build);
+	json_decref(usual);
+	return same;
+}
+
+bool intake_file_mentions(struct intake *in, const char *file, const char *phrase)
 {
 	struct buf text = BUF_EMPTY;
 	bool found = file_read(intake_path(in, file), SOURCE_BYTES, &text, &(struct err){ "" }) == 0 &&
@@ -62,22 +70,23 @@ const char *starter_kit_language(struct intake *in, const char *file)
 {
 	if (word_in(path_extension(file), ".c .go"))
 		return word_in(path_extension(file), ".c") ? "c" : "go";
-	if (strcmp(path_name(file), "Main.java") == 0 && file_mentions(in, file, "import dlab."))
+	if (strcmp(path_name(file), "Main.java") == 0 && intake_file_mentions(in, file, "import dlab."))
 		return "java";
-	if (strcmp(path_name(file), "Main.java") == 0 && file_mentions(in, file, "new Dlab("))
+	if (strcmp(path_name(file), "Main.java") == 0 && intake_file_mentions(in, file, "new Dlab("))
 		return "java-flat";
-	return strcmp(path_name(file), "main.rs") == 0 && file_mentions(in, file, "dlab::") ? "rust-make" : NULL;
+	return strcmp(path_name(file), "main.rs") == 0 && intake_file_mentions(in, file, "dlab::") ? "rust-make" : NULL;
 }
 
 bool starter_kit_needs_parent(struct intake *in, const char *file)
 {
-	return word_in(path_extension(file), ".js") && file_mentions(in, file, "../dlab");
+	return word_in(path_extension(file), ".js") && intake_file_mentions(in, file, "../dlab");
 }
 
 static bool sources_mention(struct intake *in, const char *extensions, const char *phrase)
 {
 	for (size_t i = 0; i < in->files.n; i++)
-		if (word_in(path_extension(in->files.path[i]), extensions) && file_mentions(in, in->files.path[i], phrase))
+		if (word_in(path_extension(in->files.path[i]), extensions) &&
+		    intake_file_mentions(in, in->files.path[i], phrase))
 			return true;
 	return false;
 }

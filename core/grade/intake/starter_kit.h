@@ -12,6 +12,10 @@ json_t *starter_kit_entry(struct intake *, const char *language);
 int starter_kit_complete(struct intake *, const json_t *entry, struct err *);
 /* The program of a build command, or the starter's makefile (java.mk, rust.mk) if the command names one. */
 const char *starter_kit_build_tool(const json_t *build);
+/* Whether the command is the one with which that language's starter builds in->lab, by this tool. */
+bool starter_kit_has_build(struct intake *, const char *language, const char *tool, const json_t *build);
+/* Whether a submitted file contains the phrase. */
+bool intake_file_mentions(struct intake *, const char *file, const char *phrase);
 /* The language whose default build suits a submitted file; NULL if there is none. */
 const char *starter_kit_language(struct intake *, const char *file);
 /* Whether a submitted script loads the SDK from the folder above its own. */

@@ -188,13 +188,10 @@ static void find_problems(struct class_results *r, struct student_result *row)
 		row->problem = row->ungraded;
 }
 
-static int read_student(struct class_results *r, struct student_result *s, struct err *e)
+static int read_verdicts(struct class_results *r, struct student_result *s, struct err *e)
 {
 	struct arena scratch;
 	struct grade *g;
-	find_problems(r, s);
-	if (*s->problem)
-		return 0;
 	arena_init(&scratch);
 	int n = student_grades(r, s, &scratch, &g, e);
 	add_grades(r, s, g, n);
@@ -275,8 +272,10 @@ int class_results_read(struct class_results *r, struct semester *t, bool is_tota
 	*r = (struct class_results){ .term = t, .is_total = is_total };
 	arena_init(&r->arena);
 	class_rows_find(r);
-	for (size_t i = 0; i < r->n && rc == 0; i++)
-		rc = read_student(r, &r->student[i], e);
+	for (struct student_result *row = r->student; row < r->student + r->n && rc == 0; row++) {
+		find_problems(r, row);
+		rc = e && !*row->problem ? read_verdicts(r, row, e) : 0;
+	}
 	for (size_t lab = 0; lab < t->labs_n; lab++)
 		fill_column(r, lab);
 	for (size_t i = 0; is_total && i < r->n; i++)
@@ -285,17 +284,6 @@ int class_results_read(struct class_results *r, struct semester *t, bool is_tota
 	if (r->tests_n)
 		qsort(r->test, r->tests_n, sizeof *r->test, most_failed_first);
 	return rc;
-}
-
-void class_results_read_scores(struct class_results *r, struct semester *t)
-{
-	*r = (struct class_results){ .term = t };
-	arena_init(&r->arena);
-	class_rows_find(r);
-	for (size_t i = 0; i < r->n; i++)
-		find_problems(r, &r->student[i]);
-	for (size_t lab = 0; lab < t->labs_n; lab++)
-		fill_column(r, lab);
 }
 
 const struct student_lab *student_held_work(const struct class_results *r, const struct student_result *row,

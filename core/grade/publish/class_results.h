@@ -58,10 +58,9 @@ struct class_results {
 	size_t tests_n, tests_cap;
 };
 
-/* The term is borrowed until class_results_done, which is also needed after an error. */
+/* The term is borrowed until class_results_done, which is also needed after an error.
+ * With NULL for the error, it leaves out all that needs the verdicts, which is much faster and cannot fail. */
 int class_results_read(struct class_results *, struct semester *, bool is_total, struct err *);
-/* Without anything that needs the verdicts, and so much faster. */
-void class_results_read_scores(struct class_results *, struct semester *);
 /* Compares the counted attempts of each lab. Returns how many rows resemble another; -1 and an error. */
 int class_results_find_similar(struct class_results *, struct err *);
 /* The score that the platform has for work that dlab has not seen; or NULL. A 0 agrees that the work is missing. */

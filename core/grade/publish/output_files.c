@@ -17,10 +17,10 @@ enum { FILE_BYTES = 1 << 30 };
 static json_t *hash_of(const char *path)
 {
 	struct buf text = BUF_EMPTY;
-	bool found = file_read(path, FILE_BYTES, &text, &(struct err){ "" }) == 0;
-	uint64_t hash = hash_bytes(0, buf_cstr(&text), text.n);
+	json_t *hash = file_read(path, FILE_BYTES, &text, &(struct err){ "" }) != 0 ? NULL :
+		json_sprintf("%llx", (unsigned long long)hash_bytes(0, text.s, text.n));
 	buf_done(&text);
-	return found ? json_sprintf("%llx", (unsigned long long)hash) : NULL;
+	return hash;
 }
 
 static int set_aside(struct arena *a, const char *path, const char *name, json_t *warnings, struct err *e)

@@ -1,7 +1,5 @@
 #include "score_tables.h"
 
-#include <stdlib.h>
-
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
@@ -16,10 +14,11 @@ struct table {
 	json_t *warnings;
 };
 
-static void add_number(struct table *t, double points)
+void score_cell_add(struct buf *b, bool is_known, double points)
 {
-	buf_char(&t->text, ',');
-	grade_print(&t->text, points);
+	buf_char(b, ',');
+	if (is_known)
+		grade_print(b, points);
 }
 
 static void add_fields(struct table *t, const char *const *fields, size_t n)
@@ -52,9 +51,10 @@ static void add_scores(struct table *t, const struct student_result *row)
 	const struct class_results *r = t->class;
 	for (size_t i = 0; i < r->labs_n; i++)
 		if (has_column(t, i))
-			add_number(t, row ? row->student->lab[semester_lab_named(r->term, r->lab[i])].points : r->possible[i]);
+			score_cell_add(&t->text, true,
+				row ? row->student->lab[semester_lab_named(r->term, r->lab[i])].points : r->possible[i]);
 	if (t->is_total)
-		add_number(t, assignment_total(r, row ? row->points : r->possible));
+		score_cell_add(&t->text, true, assignment_total(r, row ? row->points : r->possible));
 	buf_char(&t->text, '\n');
 }
 
@@ -98,14 +98,6 @@ static const char *held_cell(const struct class_results *r, const struct student
 	return cell;
 }
 
-static void add_number_if(struct table *t, bool is_known, double points)
-{
-	if (is_known)
-		add_number(t, points);
-	else
-		buf_char(&t->text, ',');
-}
-
 static void make_plain(struct table *t)
 {
 	bool has_holds = false, has_roster = false;
@@ -123,9 +115,10 @@ static void make_plain(struct table *t)
 		const char *held = held_cell(t->class, s);
 		add_fields(t, &s->who, 1);
 		for (size_t i = 0; i < t->class->labs_n; i++)
-			add_number_if(t, !s->lacks_grade[i] && !student_held_work(t->class, s, t->class->lab[i]), s->points[i]);
-		add_number_if(t, !*held, s->total);
-		add_number(t, s->possible);
+			score_cell_add(&t->text, !s->lacks_grade[i] && !student_held_work(t->class, s, t->class->lab[i]),
+				s->points[i]);
+		score_cell_add(&t->text, !*held, s->total);
+		score_cell_add(&t->text, true, s->possible);
 		for (size_t i = 0; has_roster && i < ARRAY_LEN(roster_columns); i++)
 			add_roster_cell(t, s->identity, roster_columns[i][1]);
 		if (has_holds)
@@ -143,14 +136,14 @@ struct cursor {
 
 static bool next_person(const struct table *t, struct cursor *c)
 {
-	for (; c->student < t->class->n; c->student++, c->member = 0) {
-		c->result = &t->class->student[c->student];
-		if (t->is_total && (c->person = student_recipient(t->class, c->result, c->member++)))
-			return true;
-		while (!t->is_total && (c->person = identity_person(c->result->identity, c->member)))
-			if ((t->labs & ~student_exported_labs(t->class, c->result->member[c->member++])) == 0)
+	const struct class_results *r = t->class;
+	for (; c->student < r->n; c->student++, c->member = 0)
+		for (c->result = &r->student[c->student]; c->member < c->result->members_n;) {
+			uint64_t lacking = t->labs & ~student_exported_labs(r, c->result->member[c->member]);
+			c->person = identity_person(c->result->identity, c->member++);
+			if (t->is_total ? student_is_exported(r, c->result) && !json_get(c->person, "held") : !lacking)
 				return true;
-	}
+		}
 	return false;
 }
 
@@ -208,12 +201,6 @@ static void make_moodle(struct table *t)
 	}
 }
 
-/* Moodle neither scales a score nor accepts one above the maximum (mod/assign/feedback/offline/locallib.php). */
-static bool exceeds_maximum(const struct table *t, const double *points, const char *maximum)
-{
-	return grade_round(assignment_total(t->class, points)) > csv_decimal(maximum);
-}
-
 /* Participant numbers are valid in only one Moodle assignment. */
 bool score_tables_span_worksheets(const struct semester *term)
 {
@@ -241,18 +228,17 @@ static void make_worksheet(struct table *t)
 	for (struct cursor c = { 0 }; next_person(t, &c);) {
 		if (!json_get(c.person, "moodle_id") || json_get(c.person, "unmatched"))
 			continue;
-		char *id = xasprintf("Participant %s", person_get(c.person, "moodle_id"));
+		char *id = arena_printf(&t->class->term->arena, "Participant %s", person_get(c.person, "moodle_id"));
 		const char *modified = person_get(c.person, "modified");
 		buf_str(&t->text, t->text.n ? "" : "Identifier,Full name,Last modified (grade),Grade\n");
 		add_fields(t, (const char *[]){ id, person_get(c.person, "name"), modified }, 3);
-		add_number(t, assignment_total(t->class, c.result->points));
+		add_scores(t, c.result);
 		maximum = json_get_string(c.person, "maximum", maximum);
-		if (exceeds_maximum(t, c.result->points, maximum))
+		/* Moodle neither scales a score nor takes one above the maximum (mod/assign/feedback/offline/locallib.php). */
+		if (grade_round(assignment_total(t->class, c.result->points)) > csv_decimal(maximum))
 			warning_add(t->warnings, "Moodle will skip the score of %s, which is above the maximum grade",
 				person_label(c.person));
-		buf_char(&t->text, '\n');
 		unconfirmed |= !json_get(c.person, "identifier") && !json_get(c.person, "email");
-		free(id);
 	}
 	if (unconfirmed)
 		warning_add(t->warnings, "moodle-worksheet.csv and " MOODLE_FEEDBACK " assume individual submissions, and "

@@ -11,6 +11,8 @@
 /* With `assignment`, canvas.csv and moodle.csv have one column of that name for the total, not one for each lab.
  * With a roster, grades.csv also says who made each submission. Sets `imports`. Call output_files_release first. */
 int score_tables_write(struct class_results *, const char *assignment, json_t *warnings, struct err *);
+/* Appends a comma, and the points if they are known. */
+void score_cell_add(struct buf *, bool is_known, double points);
 /* The exported labs are different assignments in Moodle, so no worksheet is written. */
 bool score_tables_span_worksheets(const struct semester *);
 

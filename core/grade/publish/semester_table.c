@@ -9,13 +9,6 @@
 static const char *const person_columns[][2] = { { "name", "name" }, { "student_number", "number" },
 	{ "login", "login" }, { "email", "email" }, { "section", "section" } };
 
-static void add_number(struct buf *b, double number, bool known)
-{
-	buf_char(b, ',');
-	if (known)
-		grade_print(b, number);
-}
-
 /* Missing work counts as 0. Work that is held or not graded leaves the total open. Work that is excused or not
  * due is left out of it. */
 static void add_row(struct buf *b, struct semester *t, const struct student *s, const char *page)
@@ -34,15 +27,15 @@ static void add_row(struct buf *b, struct semester *t, const struct student *s, 
 			continue;
 		}
 		bool is_ungraded = in->problem || has_only_unseen_work(in) || student_platform_score(t, lab, in);
-		add_number(b, in->points, in->scored && !in->hold_codes);
+		score_cell_add(b, in->scored && !in->hold_codes, in->points);
 		buf_str(b, in->hold_codes ? "held" : in->scored ? "" : is_ungraded ? "not graded" : "missing");
 		complete &= !in->hold_codes && !is_ungraded;
 		total += in->points;
 		possible += t->lab[lab].possible;
 	}
-	add_number(b, total, complete);
-	add_number(b, possible, true);
-	add_number(b, possible > 0 ? 100 * total / possible : 0, complete && possible > 0);
+	score_cell_add(b, complete, total);
+	score_cell_add(b, true, possible);
+	score_cell_add(b, complete && possible > 0, 100 * total / possible);
 	buf_printf(b, ",%lld,", (long long)s->slip_days_used);
 	csv_add_field(b, page);
 	buf_char(b, '\n');

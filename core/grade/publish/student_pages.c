@@ -4,6 +4,7 @@
 
 #include "absences.h"
 #include "assignments.h"
+#include "compare.h"
 #include "encoding.h"
 #include "forms.h"
 #include "identity.h"
@@ -47,7 +48,7 @@ static int show_replays(struct semester *t, const struct student_result *row, co
 static bool is_replay(const struct semester *t, const char *file)
 {
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++)
-		if (strncmp(file, lab->name, strlen(lab->name)) == 0 && file[strlen(lab->name)] == '-')
+		if (starts_with(file, lab->name) && file[strlen(lab->name)] == '-')
 			return word_in(path_extension(file), ".html");
 	return false;
 }

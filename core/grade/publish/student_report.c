@@ -7,6 +7,7 @@
 #include "advice.h"
 #include "claim_table.h"
 #include "code_findings.h"
+#include "compare.h"
 #include "decisions.h"
 #include "explanation.h"
 #include "files.h"
@@ -391,9 +392,8 @@ static bool has_hidden_results(const struct student_report *r)
 /* Any score would blame the student, or reward a node for being slow. */
 static bool needs_instructor(const char *problem)
 {
-	return strcmp(problem, GRADING_UNFINISHED) == 0 || strncmp(problem, GRADER_ERROR, strlen(GRADER_ERROR)) == 0 ||
-		strncmp(problem, MACHINE_ERROR, strlen(MACHINE_ERROR)) == 0 ||
-		strncmp(problem, MISSING_TOOL, strlen(MISSING_TOOL)) == 0;
+	return strcmp(problem, GRADING_UNFINISHED) == 0 || starts_with(problem, GRADER_ERROR) ||
+		starts_with(problem, MACHINE_ERROR) || starts_with(problem, MISSING_TOOL);
 }
 
 void student_report_gradescope(struct buf *b, const struct student_report *r)

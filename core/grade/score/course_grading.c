@@ -121,30 +121,6 @@ int course_extend_rubric(const struct course *c, json_t *rubric, struct err *e)
 
 /* --- stored results --- */
 
-static int check_assignments(const struct course *c, json_t *digests, const char *folder, struct err *e)
-{
-	const char *who, *name;
-	json_t *labs, *digest;
-	json_object_foreach(digests, who, labs)
-		json_object_foreach(labs, name, digest)
-			if (!course_assignment(c, name))
-				return err_set(e, "%s has results for %s, which is not an assignment of this course; use a new --out",
-					folder, name);
-	return 0;
-}
-
-/* A submission has no digest until its grading begins. */
-static bool has_results(json_t *digests)
-{
-	const char *who, *name;
-	json_t *labs, *digest;
-	json_object_foreach(digests, who, labs)
-		json_object_foreach(labs, name, digest)
-			if (json_string_length(digest))
-				return true;
-	return false;
-}
-
 static const char *version_of(struct arena *a, const struct course *c)
 {
 	struct buf text = BUF_EMPTY;
@@ -158,13 +134,19 @@ static int adopt_course(const struct course *c, struct gradebook *book, const ch
 	struct arena *a, struct err *e)
 {
 	const char *now = version_of(a, c);
-	json_t *digests = gradebook_digests(book, e);
-	int rc = digests ? 0 : -1;
-	if (rc == 0 && !*before && has_results(digests))
-		rc = err_set(e, "%s was graded without a course; use a new --out", folder);
-	if (rc == 0 && (check_assignments(c, digests, folder, e) != 0 || gradebook_set(book, COURSE_KEY, now, e) != 0))
-		rc = -1;
-	json_decref(digests);
+	/* A submission has no digest until its grading begins. */
+	json_t *labs = gradebook_select(book, "SELECT lab, max(digest != '') AS begun FROM attempts WHERE lab NOT NULL "
+		"GROUP BY lab ORDER BY begun DESC, lab", NULL, 0, e), *row;
+	int rc = labs ? 0 : -1;
+	for (size_t i = 0; rc == 0 && (row = json_array_get(labs, i)); i++)
+		if (!*before && json_get_int(row, "begun", 0))
+			rc = err_set(e, "%s was graded without a course; use a new --out", folder);
+		else if (!course_assignment(c, json_text(row, "lab")))
+			rc = err_set(e, "%s has results for %s, which is not an assignment of this course; use a new --out", folder,
+				json_text(row, "lab"));
+	if (rc == 0)
+		rc = gradebook_set(book, COURSE_KEY, now, e);
+	json_decref(labs);
 	return rc == 0 ? *before && strcmp(before, now) != 0 : -1;
 }
 

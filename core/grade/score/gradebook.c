@@ -234,7 +234,7 @@ const json_t *gradebook_rubric(const struct gradebook *g)
 	return g->rubric;
 }
 
-/* A statement with texts for its first parameters. */
+/* A statement with texts for its first parameters. After an error it is NULL, which SQLite's calls accept. */
 static sqlite3_stmt *ask(const struct gradebook *g, const char *sql, const char *const *texts, int n)
 {
 	sqlite3_stmt *q = NULL;
@@ -244,25 +244,32 @@ static sqlite3_stmt *ask(const struct gradebook *g, const char *sql, const char 
 	return q;
 }
 
-int gradebook_keep(struct gradebook *g, const char *key, struct buf *value, struct err *e)
+/* Finalizes a statement whose last step returned `code`. */
+static int finish(struct gradebook *g, sqlite3_stmt *q, int code, struct err *e)
 {
-	const char *texts[] = { key, buf_cstr(value) };
-	sqlite3_stmt *q = ask(g, "INSERT OR IGNORE INTO begun VALUES(?1, ?2)", texts, 2);
-	int rc = q && sqlite3_step(q) == SQLITE_DONE ? 0 : failed(g, e);
-	sqlite3_finalize(q);
-	q = ask(g, "SELECT value FROM begun WHERE key = ?1", texts, 1);
-	if (rc == 0 && (!q || sqlite3_step(q) != SQLITE_ROW))
-		rc = failed(g, e);
-	if (rc == 0) {
-		struct buf kept = BUF_EMPTY;
-		buf_str(&kept, (const char *)sqlite3_column_text(q, 0));
-		value->n = 0;
-		buf_slice(value, buf_as_slice(&kept));
-		buf_done(&kept);
-		rc = sqlite3_step(q) == SQLITE_DONE ? 0 : failed(g, e);
-	}
+	int rc = code == SQLITE_DONE ? 0 : failed(g, e);
 	sqlite3_finalize(q);
 	return rc;
+}
+
+bool gradebook_finds(struct gradebook *g, const char *sql, const char *const *texts, int n)
+{
+	sqlite3_stmt *q = ask(g, sql, texts, n);
+	bool has = sqlite3_step(q) == SQLITE_ROW;
+	sqlite3_finalize(q);
+	return has;
+}
+
+int gradebook_keep(struct gradebook *g, const char *key, struct buf *value, struct err *e)
+{
+	json_t *rows = gradebook_run(g, "INSERT OR IGNORE INTO begun VALUES(?1, ?2)", SQL_TEXTS(key, buf_cstr(value)), e) ?
+		NULL : gradebook_select(g, "SELECT '' || value AS value FROM begun WHERE key = ?1", &key, 1, e);
+	if (!rows)
+		return -1;
+	value->n = 0;
+	buf_str(value, json_text(json_array_get(rows, 0), "value"));
+	json_decref(rows);
+	return 0;
 }
 
 int gradebook_put(struct gradebook *g, const struct grade *x, struct err *e)
@@ -271,28 +278,19 @@ int gradebook_put(struct gradebook *g, const struct grade *x, struct err *e)
 	sqlite3_stmt *q = ask(g, "INSERT OR REPLACE INTO grades(who, lab, test, verdict, rule, seen, next, details, points, "
 		"possible, seeds, passed, seconds) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", texts, ARRAY_LEN(texts));
 	const double numbers[] = { x->points, x->of, (double)x->seeds, (double)x->passed, x->seconds };
-	for (int i = 0; q && i < 5; i++)
+	for (int i = 0; i < 5; i++)
 		sqlite3_bind_double(q, 9 + i, numbers[i]);
-	int rc = q && sqlite3_step(q) == SQLITE_DONE ? 0 : failed(g, e);
-	sqlite3_finalize(q);
-	return rc;
+	return finish(g, q, sqlite3_step(q), e);
 }
 
 bool gradebook_has(struct gradebook *g, const char *who, const char *lab, const char *test)
 {
-	const char *texts[] = { who, lab, test };
-	sqlite3_stmt *q = ask(g, "SELECT 1 FROM grades WHERE who = ?1 AND lab = ?2 AND test = ?3", texts, 3);
-	bool has = q && sqlite3_step(q) == SQLITE_ROW;
-	sqlite3_finalize(q);
-	return has;
+	return gradebook_finds(g, "SELECT 1 FROM grades WHERE who = ?1 AND lab = ?2 AND test = ?3", SQL_TEXTS(who, lab, test));
 }
 
 bool gradebook_has_graded(struct gradebook *g, const char *lab)
 {
-	sqlite3_stmt *q = ask(g, "SELECT 1 FROM begun, grades WHERE key = 'seed' AND lab = ?1", &lab, 1);
-	bool has = q && sqlite3_step(q) == SQLITE_ROW;
-	sqlite3_finalize(q);
-	return has;
+	return gradebook_finds(g, "SELECT 1 FROM begun, grades WHERE key = 'seed' AND lab = ?1", &lab, 1);
 }
 
 static const char *column(sqlite3_stmt *q, int i, struct arena *a)
@@ -301,47 +299,49 @@ static const char *column(sqlite3_stmt *q, int i, struct arena *a)
 	return arena_copy(a, slice_of(s ? (const char *)s : "")).s;
 }
 
+static const char *copy_of(struct arena *a, const json_t *row, const char *key)
+{
+	return arena_copy(a, slice_of(json_text(row, key))).s;
+}
+
+struct grade *grades_from_rows(const json_t *rows, const char *who, const char *lab, struct arena *a)
+{
+	struct grade *g = arena_alloc(a, (json_array_size(rows) + 1) * sizeof *g);
+	const json_t *r;
+	for (size_t i = 0; (r = json_array_get(rows, i)); i++) {
+		double points = json_number_value(json_get(r, "points"));
+		g[i] = (struct grade){ .who = who, .lab = lab ? lab : copy_of(a, r, "lab"),
+			.test = copy_of(a, r, "test"), .points = points, .earned = points,
+			.of = json_number_value(json_get(r, "possible")), .verdict = copy_of(a, r, "verdict"),
+			.rule = copy_of(a, r, "rule"), .seen = copy_of(a, r, "seen"), .next = copy_of(a, r, "next"),
+			.seeds = json_get_int(r, "seeds", 0), .passed = json_get_int(r, "passed", 0),
+			.seconds = json_number_value(json_get(r, "seconds")), .details = copy_of(a, r, "details") };
+	}
+	return g;
+}
+
 int gradebook_list(struct gradebook *g, const char *who, struct arena *a, struct grade **out, struct err *e)
 {
-	sqlite3_stmt *q = ask(g, "SELECT who, lab, test, verdict, rule, seen, next, points, possible, seeds, passed, "
-		"seconds, details FROM grades" OF_RUN " ORDER BY lab, n", SQL_TEXTS(who, buf_cstr(&g->labs)));
-	struct buf rows = BUF_EMPTY;
-	int n = 0, code = SQLITE_ERROR;
-	while (q && (code = sqlite3_step(q)) == SQLITE_ROW) {
-		struct grade x = { column(q, 0, a), column(q, 1, a), column(q, 2, a), sqlite3_column_double(q, 7),
-			sqlite3_column_double(q, 8), column(q, 3, a), column(q, 4, a), column(q, 5, a), column(q, 6, a),
-			sqlite3_column_int64(q, 9), sqlite3_column_int64(q, 10), sqlite3_column_double(q, 11), column(q, 12, a),
-			sqlite3_column_double(q, 7), 0, false, NULL };
-		buf_add(&rows, &x, sizeof x);
-		n++;
-	}
-	if (code != SQLITE_DONE)
-		n = failed(g, e);
-	*out = rows.n ? memcpy(arena_alloc(a, rows.n), rows.s, rows.n) : NULL;
+	json_t *rows = gradebook_select(g, "SELECT * FROM grades" OF_RUN " ORDER BY lab, n",
+		SQL_TEXTS(who, buf_cstr(&g->labs)), e);
+	int n = rows ? (int)json_array_size(rows) : -1;
+	*out = grades_from_rows(rows, who, NULL, a);
+	json_decref(rows);
 	rubric_apply(g->rubric, json_get(g->rubric, "regrades"), *out, n);
-	buf_done(&rows);
-	sqlite3_finalize(q);
 	return n;
 }
 
 /* --- submissions --- */
 
-/* Runs statements that share their parameters. */
-static int change(struct gradebook *g, const char *sql, const char *const *texts, int n, struct err *e)
+int gradebook_run(struct gradebook *g, const char *sql, const char *const *texts, int n, struct err *e)
 {
 	int rc = 0;
 	while (*sql && rc == 0) {
 		sqlite3_stmt *q = ask(g, sql, texts, n);
-		rc = q && sqlite3_step(q) == SQLITE_DONE ? 0 : failed(g, e);
 		sql += q ? strlen(sqlite3_sql(q)) : 0;
-		sqlite3_finalize(q);
+		rc = finish(g, q, sqlite3_step(q), e);
 	}
 	return rc;
-}
-
-int gradebook_run(struct gradebook *g, const char *sql, const char *const *texts, int n, struct err *e)
-{
-	return change(g, sql, texts, n, e);
 }
 
 static json_t *row_as_json(sqlite3_stmt *q)
@@ -362,32 +362,26 @@ json_t *gradebook_select(struct gradebook *g, const char *sql, const char *const
 {
 	sqlite3_stmt *q = ask(g, sql, texts, n);
 	json_t *rows = json_array();
-	int code = SQLITE_ERROR;
-	while (q && (code = sqlite3_step(q)) == SQLITE_ROW)
+	int code;
+	while ((code = sqlite3_step(q)) == SQLITE_ROW)
 		json_array_append_new(rows, row_as_json(q));
-	if (code != SQLITE_DONE) {
-		failed(g, e);
-		json_decref(rows);
-		rows = NULL;
-	}
-	sqlite3_finalize(q);
-	return rows;
+	if (finish(g, q, code, e) == 0)
+		return rows;
+	json_decref(rows);
+	return NULL;
 }
 
 /* Finalizes the query. "" if it has no row. */
 static const char *first_text(struct gradebook *g, sqlite3_stmt *q, struct arena *a, struct err *e)
 {
-	int code = q ? sqlite3_step(q) : SQLITE_ERROR;
-	const char *text = code == SQLITE_ROW ? column(q, 0, a) : code == SQLITE_DONE ? "" : NULL;
-	if (!text)
-		failed(g, e);
-	sqlite3_finalize(q);
-	return text;
+	int code = sqlite3_step(q);
+	const char *text = code == SQLITE_ROW ? column(q, 0, a) : "";
+	return finish(g, q, code == SQLITE_ROW ? SQLITE_DONE : code, e) == 0 ? text : NULL;
 }
 
 int gradebook_set(struct gradebook *g, const char *key, const char *value, struct err *e)
 {
-	return change(g, "INSERT OR REPLACE INTO begun VALUES(?1, ?2)", (const char *[]){ key, value }, 2, e);
+	return gradebook_run(g, "INSERT OR REPLACE INTO begun VALUES(?1, ?2)", SQL_TEXTS(key, value), e);
 }
 
 const char *gradebook_get(struct gradebook *g, const char *key, struct arena *a, struct err *e)
@@ -400,40 +394,28 @@ int gradebook_put_identity(struct gradebook *g, const char *who, const json_t *i
 	struct buf text = BUF_EMPTY;
 	char status[] = { '0' + NOTE_STATUS, '\0' };
 	json_print(&text, identity);
-	int rc = change(g, "INSERT OR REPLACE INTO submissions VALUES(?1, ?2); DELETE FROM notes WHERE who = ?1 AND kind = ?3",
-		(const char *[]){ who, buf_cstr(&text), status }, 3, e);
+	int rc = gradebook_run(g, "INSERT OR REPLACE INTO submissions VALUES(?1, ?2); "
+		"DELETE FROM notes WHERE who = ?1 AND kind = ?3", SQL_TEXTS(who, buf_cstr(&text), status), e);
 	buf_done(&text);
 	return rc;
 }
 
-/* Returns `all`, or frees it and returns NULL if the query failed. */
-static json_t *finish_query(struct gradebook *g, sqlite3_stmt *q, int code, json_t *all, struct err *e)
-{
-	if (code != SQLITE_DONE) {
-		failed(g, e);
-		json_decref(all);
-		all = NULL;
-	}
-	sqlite3_finalize(q);
-	return all;
-}
-
 json_t *gradebook_identities(struct gradebook *g, struct err *e)
 {
-	sqlite3_stmt *q = ask(g, "SELECT who, coalesce(identity, '') FROM (SELECT who FROM attempts UNION "
-		"SELECT who FROM submissions) LEFT JOIN submissions USING(who) WHERE who NOT NULL ORDER BY who", NULL, 0);
-	json_t *all = json_object();
-	int code = SQLITE_ERROR;
-	while (q && (code = sqlite3_step(q)) == SQLITE_ROW) {
-		const char *who = (const char *)sqlite3_column_text(q, 0);
-		json_t *identity = json_loads((const char *)sqlite3_column_text(q, 1), 0, NULL);
+	json_t *rows = gradebook_select(g, "SELECT who, identity FROM (SELECT who FROM attempts UNION "
+		"SELECT who FROM submissions) LEFT JOIN submissions USING(who) WHERE who NOT NULL ORDER BY who", NULL, 0, e);
+	json_t *all = rows ? json_object() : NULL, *row;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
+		const char *who = json_text(row, "who");
+		json_t *identity = json_loads(json_text(row, "identity"), 0, NULL);
 		if (!identity) {
 			identity = identity_new();
 			person_set(identity_person(identity, 0), "folder", who);
 		}
 		json_object_set_new_nocheck(all, who, identity);
 	}
-	return finish_query(g, q, code, all, e);
+	json_decref(rows);
+	return all;
 }
 
 #define OF_LAB " WHERE who = ?1 AND lab = ?2"
@@ -441,8 +423,8 @@ json_t *gradebook_identities(struct gradebook *g, struct err *e)
 
 int gradebook_put_problem(struct gradebook *g, const char *who, const char *lab, const char *problem, struct err *e)
 {
-	return change(g, "INSERT INTO attempts VALUES(?1, ?2, '', ?3, julianday('now'), NULL) ON CONFLICT(who, lab) "
-		"DO UPDATE SET problem = ?3, checked = max(checked, excluded.checked)", (const char *[]){ who, lab, problem }, 3, e);
+	return gradebook_run(g, "INSERT INTO attempts VALUES(?1, ?2, '', ?3, julianday('now'), NULL) ON CONFLICT(who, lab) "
+		"DO UPDATE SET problem = ?3, checked = max(checked, excluded.checked)", SQL_TEXTS(who, lab, problem), e);
 }
 
 const char *gradebook_problem(struct gradebook *g, const char *who, struct arena *a, struct err *e)
@@ -453,54 +435,35 @@ const char *gradebook_problem(struct gradebook *g, const char *who, struct arena
 
 const char *gradebook_digest(struct gradebook *g, const char *who, const char *lab, struct arena *a, struct err *e)
 {
-	return first_text(g, ask(g, "SELECT digest FROM attempts" OF_LAB, (const char *[]){ who, lab }, 2), a, e);
-}
-
-json_t *gradebook_digests(struct gradebook *g, struct err *e)
-{
-	sqlite3_stmt *q = ask(g, "SELECT who, lab, coalesce(digest, '') FROM attempts WHERE who NOT NULL AND lab NOT NULL "
-		"ORDER BY who, lab", NULL, 0);
-	json_t *all = json_object();
-	int code = SQLITE_ERROR;
-	while (q && (code = sqlite3_step(q)) == SQLITE_ROW) {
-		const char *who = (const char *)sqlite3_column_text(q, 0);
-		if (!json_get(all, who))
-			json_object_set_new_nocheck(all, who, json_object());
-		json_object_set_new_nocheck(json_get(all, who), (const char *)sqlite3_column_text(q, 1),
-			json_string_nocheck((const char *)sqlite3_column_text(q, 2)));
-	}
-	return finish_query(g, q, code, all, e);
+	return first_text(g, ask(g, "SELECT digest FROM attempts" OF_LAB, SQL_TEXTS(who, lab)), a, e);
 }
 
 int gradebook_restart(struct gradebook *g, const char *who, const char *lab, const char *digest, struct err *e)
 {
-	return change(g, DELETE_RESULTS "UPDATE attempts SET digest = ?3, build = ?4" OF_LAB,
+	return gradebook_run(g, DELETE_RESULTS "UPDATE attempts SET digest = ?3, build = ?4" OF_LAB,
 		SQL_TEXTS(who, lab, digest, gradebook_build()), e);
 }
 
 bool gradebook_has_other_build(struct gradebook *g, const char *who, const char *lab)
 {
-	sqlite3_stmt *q = ask(g, "SELECT 1 FROM attempts" OF_LAB " AND digest != '' AND build IS NOT ?3",
+	return gradebook_finds(g, "SELECT 1 FROM attempts" OF_LAB " AND digest != '' AND build IS NOT ?3",
 		SQL_TEXTS(who, lab, gradebook_build()));
-	bool has = q && sqlite3_step(q) == SQLITE_ROW;
-	sqlite3_finalize(q);
-	return has;
 }
 
 int gradebook_drop_migrated(struct gradebook *g, const char *who, const char *lab, struct err *e)
 {
-	return change(g, "DELETE FROM attempts" OF_LAB " AND digest = '" DIGEST_UNKNOWN "';"
+	return gradebook_run(g, "DELETE FROM attempts" OF_LAB " AND digest = '" DIGEST_UNKNOWN "';"
 		"DELETE FROM grades" OF_LAB " AND NOT EXISTS (SELECT 1 FROM attempts" OF_LAB ");"
 		"DELETE FROM ledger" OF_LAB " AND digest = '" DIGEST_UNKNOWN "';"
 		"DELETE FROM marks WHERE who = ?1 AND NOT EXISTS (SELECT 1 FROM attempts" OF_LAB ")",
-		(const char *[]){ who, lab }, 2, e);
+		SQL_TEXTS(who, lab), e);
 }
 
 int gradebook_put_note(struct gradebook *g, const char *who, const char *lab, enum note_kind kind, const char *text,
 	struct err *e)
 {
 	char *number = xasprintf("%d", (int)kind);
-	int rc = change(g, "INSERT OR IGNORE INTO notes VALUES(?, ?, ?, ?)", (const char *[]){ who, lab, number, text }, 4, e);
+	int rc = gradebook_run(g, "INSERT OR IGNORE INTO notes VALUES(?, ?, ?, ?)", SQL_TEXTS(who, lab, number, text), e);
 	free(number);
 	return rc;
 }
@@ -513,7 +476,7 @@ const char *const *gradebook_notes(struct gradebook *g, const char *who, int kin
 	size_t n = 0, cap = 0;
 	do {
 		notes = arena_room(a, notes, n, &cap, sizeof *notes);
-		notes[n] = q && sqlite3_step(q) == SQLITE_ROW ? column(q, 0, a) : NULL;
+		notes[n] = sqlite3_step(q) == SQLITE_ROW ? column(q, 0, a) : NULL;
 	} while (notes[n++]);
 	sqlite3_finalize(q);
 	return notes;
@@ -534,18 +497,18 @@ int gradebook_import(struct gradebook *g, const char *folder, const char *more_s
 	int (*imported)(void *ctx, const char *who, const char *lab, struct err *), void *ctx, struct err *e)
 {
 	struct gradebook *part = gradebook_open(folder, e);
-	int rc = part ? change(g, "ATTACH ?1 AS part", (const char *[]){ part->path }, 1, e) : -1, code = SQLITE_DONE;
+	int rc = part ? gradebook_run(g, "ATTACH ?1 AS part", SQL_TEXTS(part->path), e) : -1, code = SQLITE_DONE;
 	gradebook_close(part);
 	if (rc != 0)
 		return -1;
-	rc = gradebook_begin(g, e) != 0 || change(g, more_sql, &folder, 1, e) != 0 ? -1 : execute(g,
+	rc = gradebook_begin(g, e) != 0 || gradebook_run(g, more_sql, &folder, 1, e) != 0 ? -1 : execute(g,
 		"INSERT OR IGNORE INTO begun SELECT * FROM part.begun;"
 		"INSERT OR REPLACE INTO marks SELECT * FROM part.marks WHERE who LIKE '/%'", e);
 	sqlite3_stmt *q = ask(g, "SELECT who, lab FROM part.attempts p WHERE NOT EXISTS (SELECT 1 FROM main.attempts m "
 		"WHERE m.who = p.who AND m.lab = p.lab AND m.checked > p.checked)", NULL, 0);
 	while (rc == 0 && (code = sqlite3_step(q)) == SQLITE_ROW) {
 		const char *key[] = { (const char *)sqlite3_column_text(q, 0), (const char *)sqlite3_column_text(q, 1) };
-		rc = change(g, IMPORT_LAB, key, 2, e) == 0 ? imported(ctx, key[0], key[1], e) : -1;
+		rc = gradebook_run(g, IMPORT_LAB, key, 2, e) == 0 ? imported(ctx, key[0], key[1], e) : -1;
 	}
 	if (rc == 0 && code != SQLITE_DONE)
 		rc = failed(g, e);
@@ -558,34 +521,26 @@ int gradebook_import(struct gradebook *g, const char *folder, const char *more_s
 int gradebook_put_marks(struct gradebook *g, const char *who, struct slice marks, struct err *e)
 {
 	sqlite3_stmt *q = ask(g, "INSERT OR REPLACE INTO marks VALUES(?1, ?2)", &who, 1);
-	if (q)
-		sqlite3_bind_blob(q, 2, marks.n ? marks.s : "", (int)marks.n, SQLITE_STATIC);
-	int rc = q && sqlite3_step(q) == SQLITE_DONE ? 0 : failed(g, e);
-	sqlite3_finalize(q);
-	return rc;
+	sqlite3_bind_blob(q, 2, marks.n ? marks.s : "", (int)marks.n, SQLITE_STATIC);
+	return finish(g, q, sqlite3_step(q), e);
 }
 
 int gradebook_list_marks(struct gradebook *g, const char *lab, struct arena *a, struct marks **out, struct err *e)
 {
 	sqlite3_stmt *q = ask(g, "SELECT who, marks FROM marks WHERE who LIKE '/%' UNION ALL "
 		"SELECT id, marks FROM ledger WHERE lab = ?1 AND position NOT NULL", &lab, 1);
-	struct buf rows = BUF_EMPTY;
-	int n = 0, code = SQLITE_ERROR;
-	while (q && (code = sqlite3_step(q)) == SQLITE_ROW) {
+	size_t n = 0, cap = 0;
+	int code;
+	*out = NULL;
+	while ((code = sqlite3_step(q)) == SQLITE_ROW) {
 		size_t bytes = (size_t)sqlite3_column_bytes(q, 1);
 		uint32_t *marks = arena_alloc(a, bytes + sizeof *marks);
 		if (bytes)
 			memcpy(marks, sqlite3_column_blob(q, 1), bytes);
-		struct marks m = { column(q, 0, a), marks, bytes / sizeof *marks };
-		buf_add(&rows, &m, sizeof m);
-		n++;
+		*out = arena_room(a, *out, n, &cap, sizeof **out);
+		(*out)[n++] = (struct marks){ column(q, 0, a), marks, bytes / sizeof *marks };
 	}
-	if (code != SQLITE_DONE)
-		n = failed(g, e);
-	*out = rows.n ? memcpy(arena_alloc(a, rows.n), rows.s, rows.n) : NULL;
-	buf_done(&rows);
-	sqlite3_finalize(q);
-	return n;
+	return finish(g, q, code, e) == 0 ? (int)n : -1;
 }
 
 double grades_sum(const struct grade *g, int n, const char *who, const char *lab, double *of)

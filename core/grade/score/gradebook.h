@@ -59,6 +59,8 @@ const char *gradebook_get(struct gradebook *, const char *key, struct arena *, s
 #define SQL_TEXTS(...) (const char *[]){ __VA_ARGS__ }, (int)ARRAY_LEN(((const char *[]){ __VA_ARGS__ }))
 int gradebook_run(struct gradebook *, const char *sql, const char *const *texts, int n, struct err *);
 json_t *gradebook_select(struct gradebook *, const char *sql, const char *const *texts, int n, struct err *);
+/* Whether a query has a row. False after an error, which the next use of the gradebook reports. */
+bool gradebook_finds(struct gradebook *, const char *sql, const char *const *texts, int n);
 /* From now on the list below counts as this rubric says (rubric.h; borrowed; NULL: as the labs do).
  * Lists, problems and notes are those of these labs (ended by NULL). */
 void gradebook_count_by(struct gradebook *, const json_t *rubric, const struct lab *const *labs);
@@ -74,6 +76,9 @@ bool gradebook_has(struct gradebook *, const char *who, const char *lab, const c
 bool gradebook_has_graded(struct gradebook *, const char *lab);
 /* Of one submission, by lab and the order in which they were put. How many; -1 and an error. */
 int gradebook_list(struct gradebook *, const char *who, struct arena *, struct grade **, struct err *);
+/* From rows with the columns of the table `grades`, before any rubric. `who` and `lab` are borrowed. Without a lab,
+ * each row has its own. */
+struct grade *grades_from_rows(const json_t *rows, const char *who, const char *lab, struct arena *);
 
 /* See identity.h. The result of gradebook_identities is owned and sorted by name; NULL and an error. */
 int gradebook_put_identity(struct gradebook *, const char *who, const json_t *identity, struct err *);
@@ -86,8 +91,6 @@ const char *gradebook_problem(struct gradebook *, const char *who, struct arena 
  * NULL and an error. */
 #define DIGEST_UNKNOWN "unknown"
 const char *gradebook_digest(struct gradebook *, const char *who, const char *lab, struct arena *, struct err *);
-/* Maps each submission to an object with that digest for each of its labs; owned. NULL and an error. */
-json_t *gradebook_digests(struct gradebook *, struct err *);
 /* Deletes the lab's results and notes, and stores the digest of the files that this build grades next. */
 int gradebook_restart(struct gradebook *, const char *who, const char *lab, const char *digest, struct err *);
 /* Another build of dlab began the lab's results. */

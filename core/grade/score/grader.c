@@ -7,6 +7,7 @@
 
 #include "assignments.h"
 #include "box.h"
+#include "compare.h"
 #include "files.h"
 #include "lab_tests.h"
 #include "language_table.h"
@@ -103,7 +104,7 @@ static int drop_stale_results(const struct lab_job *job, struct intake *in, stru
 		return add_note(job, NOTE_STATUS, "graded again, because a test had no reliable verdict", e);
 	return !*before || same ? 0 : add_note(job, NOTE_STATUS, strcmp(before, DIGEST_UNKNOWN) == 0 ?
 		"graded again, because dlab 0.2.0 did not record which files it graded" :
-		strncmp(before, files, strlen(files)) == 0 ? "graded again, because the course's tests changed" :
+		starts_with(before, files) ? "graded again, because the course's tests changed" :
 		"graded again, because the submission changed", e);
 }
 
@@ -267,7 +268,7 @@ int grade_submission(const struct grading *g, struct gradebook *book, const stru
 		job.lab = g->labs[i];
 		outcomes[i].rc = grade_lab(&job, s, &outcomes[i].why);
 		readable |= outcomes[i].rc == 0;
-		machine_failed |= outcomes[i].rc && strncmp(outcomes[i].why.text, MACHINE_ERROR, strlen(MACHINE_ERROR)) == 0;
+		machine_failed |= outcomes[i].rc && starts_with(outcomes[i].why.text, MACHINE_ERROR);
 		keep_log = outcomes[i].rc && strstr(outcomes[i].why.text, log);
 		n = keep_log ? i + 1 : n; /* the next build would overwrite the log that the reason points to */
 	}

@@ -9,6 +9,7 @@
 #include "docker_command.h"
 #include "docker_image.h"
 #include "files.h"
+#include "grade_ledger.h"
 #include "lab_tests.h"
 #include "stranger.h"
 #include "suspension.h"
@@ -197,11 +198,7 @@ static int restore_own_files(struct intake *in, const struct workspace *w, struc
 	const char *file = intake_path(in, "dlab.json");
 	if ((file_exists(w->state) && tree_remove(w->state, e) != 0) || (file_exists(file) && tree_remove(file, e) != 0))
 		return -1;
-	struct buf text = BUF_EMPTY;
-	json_print(&text, w->doc);
-	int rc = file_write_new(file, buf_as_slice(&text), e);
-	buf_done(&text);
-	return rc;
+	return file_write_new(file, slice_of(ledger_json_text(&in->arena, w->doc)), e);
 }
 
 /* The docker fabric mounts the folders that a command names, so they must not hold other students' work. */

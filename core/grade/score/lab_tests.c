@@ -8,8 +8,10 @@
 #include <unistd.h>
 
 #include "assignments.h"
+#include "compare.h"
 #include "export.h"
 #include "files.h"
+#include "grade_ledger.h"
 #include "lab_folder.h"
 #include "machine_delay.h"
 #include "node_start.h"
@@ -168,12 +170,18 @@ static struct file_list test_command(const struct test_runner *r, const struct t
 
 int grader_error_summary(const char *problem)
 {
-	return strncmp(problem, GRADER_ERROR, strlen(GRADER_ERROR)) == 0 ? (int)strcspn(problem, ":,;") : 0;
+	return starts_with(problem, GRADER_ERROR) ? (int)strcspn(problem, ":,;") : 0;
+}
+
+/* A report has only one. */
+static json_t *test_of(const json_t *report)
+{
+	return json_array_get(json_get(report, "tests"), 0);
 }
 
 static const json_t *last_run(const json_t *report)
 {
-	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
+	const json_t *runs = json_get(test_of(report), "runs");
 	return json_array_get(runs, json_array_size(runs) - 1);
 }
 
@@ -242,11 +250,8 @@ static json_t *run_seeds(struct test_runner *r, const struct test *t, int64_t fi
 /* Takes the document. */
 static const char *print_details(const struct test_runner *r, json_t *details)
 {
-	struct buf text = BUF_EMPTY;
-	json_print(&text, details);
-	const char *result = arena_copy(&r->in->arena, buf_as_slice(&text)).s;
+	const char *result = ledger_json_text(&r->in->arena, details);
 	json_decref(details);
-	buf_done(&text);
 	return result;
 }
 
@@ -437,7 +442,7 @@ static int flag_unconfirmed(const struct test_runner *r, const json_t *run, stru
 /* Counts a report's runs, and keeps one failure. Returns 1 if further seeds would only waste time. */
 static int count_runs(struct test_runner *r, const json_t *report, struct grade *x, json_t **failure, struct err *e)
 {
-	json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs"), *run = NULL;
+	json_t *runs = json_get(test_of(report), "runs"), *run = NULL;
 	const char *verdict = "";
 	for (size_t i = 0; i < json_array_size(runs); i++) {
 		run = json_array_get(runs, i);
@@ -449,7 +454,7 @@ static int count_runs(struct test_runner *r, const json_t *report, struct grade 
 		if (strcmp(verdict, "passed") == 0)
 			x->passed++;
 		else
-			keep_failure(r, json_array_get(json_get(report, "tests"), 0), run, failure);
+			keep_failure(r, test_of(report), run, failure);
 	}
 	if (!run)
 		return err_set(e, MACHINE_ERROR "a test produced no report; see %s", r->job->log);
@@ -514,7 +519,7 @@ static int check_machine(const struct test_runner *r, const struct test *t, cons
 /* Adds a report's situations. As in `dlab test`, only a test on sim gets further seeds to reach them. */
 static bool needs_further_seed(struct situations *situations, const json_t *report)
 {
-	situations_merge_json(situations, json_get(json_array_get(json_get(report, "tests"), 0), "situations"));
+	situations_merge_json(situations, json_get(test_of(report), "situations"));
 	return !situations_all_reached(situations) && ran_on_sim(report);
 }
 
@@ -570,7 +575,7 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 			rc = -1;
 		else
 			rc = flag_notice(r, t, report, e) == 0 ? count_runs(r, report, &x, &failure, e) : -1;
-		skipped_merge(&skipped, json_get(json_array_get(json_get(report, "tests"), 0), "skipped"));
+		skipped_merge(&skipped, json_get(test_of(report), "skipped"));
 		if (needs_further_seed(&situations, report) && !failure && x.seeds == count && count < most)
 			count++;
 		if (runs.most > runs.always && x.seeds >= runs.always)

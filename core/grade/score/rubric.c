@@ -25,7 +25,7 @@ static const struct lab *lab_named(const char *id, size_t n)
 
 static bool knows_lab(const char *name)
 {
-	return lab_named(name, strlen(name));
+	return registry_find(name);
 }
 
 static bool knows_test(const char *name)
@@ -85,41 +85,27 @@ static bool is_percentage(const json_t *value)
 	return json_is_number(value) && json_number_value(value) >= 0 && json_number_value(value) <= PERCENT;
 }
 
-static int check_cap(json_t *cap, struct err *e)
-{
-	const char *lab;
-	json_t *value;
-	if (!cap || is_percentage(cap))
-		return 0;
-	if (!json_is_object(cap))
-		return err_set(e, "\"safety_cap\" must be a percentage from 0 to 100%s, or an object such as {\"raft\": 50}",
-			quotes_hint(cap));
-	json_object_foreach(cap, lab, value)
-		if (!is_percentage(value))
-			return err_set(e, "\"safety_cap\": \"%s\" must be a percentage from 0 to 100%s", lab, quotes_hint(value));
-	return check_numbers(cap, "safety_cap", knows_lab, "lab (see `dlab list`)", e);
-}
-
 static bool is_storm_count(const json_t *value)
 {
 	double n = json_number_value(value);
 	return n >= 1 && n <= RUBRIC_STORMS_MAX && n == (double)(int64_t)n;
 }
 
-static int check_storms(json_t *storms, struct err *e)
+/* One value for all labs, or an object with a value for each. */
+static int check_by_lab(const json_t *doc, const char *key, bool (*fits)(const json_t *), const char *what,
+	const char *example, struct err *e)
 {
+	json_t *setting = json_get(doc, key), *value;
 	const char *lab;
-	json_t *value;
-	if (!storms || is_storm_count(storms))
+	if (!setting || fits(setting))
 		return 0;
-	if (!json_is_object(storms))
-		return err_set(e, "\"storms\" must be a whole number from 1 to %d%s, or an object such as {\"raft\": 1000}",
-			RUBRIC_STORMS_MAX, quotes_hint(storms));
-	json_object_foreach(storms, lab, value)
-		if (!is_storm_count(value))
-			return err_set(e, "\"storms\": \"%s\" must be a whole number from 1 to %d%s", lab, RUBRIC_STORMS_MAX,
-				quotes_hint(value));
-	return check_numbers(storms, "storms", knows_lab, "lab (see `dlab list`)", e);
+	if (!json_is_object(setting))
+		return err_set(e, "\"%s\" must be %s%s, or an object such as {\"raft\": %s}", key, what, quotes_hint(setting),
+			example);
+	json_object_foreach(setting, lab, value)
+		if (!fits(value))
+			return err_set(e, "\"%s\": \"%s\" must be %s%s", key, lab, what, quotes_hint(value));
+	return check_numbers(setting, key, knows_lab, "lab (see `dlab list`)", e);
 }
 
 /* The values are Gradescope's. */
@@ -135,6 +121,8 @@ static int check_hidden_results(const json_t *value, struct err *e)
 static int check(const json_t *doc, struct err *e)
 {
 	static const char *const parts[] = { "format", "labs", "tests", "late", "safety_cap", "storms", "hidden_results" };
+	char storms[64];
+	snprintf(storms, sizeof storms, "a whole number from 1 to %d", RUBRIC_STORMS_MAX);
 	if (format_version_check(doc, "format", RUBRIC_FORMAT, e) != 0)
 		return -1;
 	json_t *rest = json_is_object(doc) ? json_copy((json_t *)(uintptr_t)doc) : NULL;
@@ -151,9 +139,9 @@ static int check(const json_t *doc, struct err *e)
 	if (rc == 0)
 		rc = check_numbers(json_get(doc, "tests"), "tests", NULL, NULL, e);
 	if (rc == 0)
-		rc = check_cap(json_get(doc, "safety_cap"), e);
+		rc = check_by_lab(doc, "safety_cap", is_percentage, "a percentage from 0 to 100", "50", e);
 	if (rc == 0)
-		rc = check_storms(json_get(doc, "storms"), e);
+		rc = check_by_lab(doc, "storms", is_storm_count, storms, "1000", e);
 	if (rc == 0)
 		rc = check_hidden_results(json_get(doc, "hidden_results"), e);
 	return rc == 0 ? check_late(json_get(doc, "late"), e) : rc;
@@ -250,7 +238,7 @@ static double scale(const json_t *rubric, const struct grade *g, int n)
 {
 	const char *id = g->lab;
 	const json_t *asked = json_get(json_get(rubric, "labs"), id);
-	const struct lab *lab = asked ? lab_named(id, strlen(id)) : NULL;
+	const struct lab *lab = asked ? registry_find(id) : NULL;
 	double all = 0;
 	bool own_tests = false;
 	for (int i = 0; i < n && strcmp(g[i].lab, id) == 0; i++) {

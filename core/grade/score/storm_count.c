@@ -82,15 +82,6 @@ struct run_count run_count_of(const struct grading *g, const struct lab *lab, co
 	return (struct run_count){ runs, runs };
 }
 
-static bool some_lab_has_a_number(struct gradebook *book)
-{
-	json_t *rows = gradebook_select(book, "SELECT 1 FROM begun WHERE key LIKE 'storms %' AND 0 + value > 0", NULL, 0,
-		&(struct err){ "" });
-	bool found = json_array_size(rows);
-	json_decref(rows);
-	return found;
-}
-
 void storm_count_explain(const struct grading *g, struct gradebook *book, int64_t asked)
 {
 	for (const struct lab *const *lab = g->labs; *lab; lab++) {
@@ -102,7 +93,7 @@ void storm_count_explain(const struct grading *g, struct gradebook *book, int64_
 			printf("Continuing with %lld storms for %s, as in the first run. To change that, use a new --out.\n",
 				(long long)kept, (*lab)->id);
 		else if (t->id && !wanted(g, *lab, asked) && !gradebook_has_graded(book, (*lab)->id) &&
-		    some_lab_has_a_number(book))
+		    gradebook_finds(book, "SELECT 1 FROM begun WHERE key LIKE 'storms %' AND 0 + value > 0", NULL, 0))
 			printf("Using the default of %lld storms for %s, because --storms is kept for each assignment.\n",
 				(long long)kept, (*lab)->id);
 	}

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "compare.h"
 #include "push_plan.h"
 
 static_assert(SEMESTER_LABS_MAX <= 64, "a set of labs must fit 64 bits");
@@ -117,7 +118,7 @@ static int check_export(struct recall *r, uint64_t labs, struct err *e)
 	const char *list = name_labs(t, labs);
 	struct export_check other = { .out = r->check->out, .codes = (const char *[]){ NULL }, .title = title_of(r, labs) };
 	struct class_results rows;
-	class_results_read_scores(&rows, t);
+	class_results_read(&rows, t, false, NULL);
 	int rc = export_check_run(&other, &rows, e);
 	if (rc == 0)
 		report(r, &other, labs, list);
@@ -140,7 +141,7 @@ static int check_other_exports(struct recall *r, struct err *e)
 	for (size_t lab = 0; lab < r->term->labs_n && rc == 0; lab++)
 		rc = check_export(r, graded_together(r->term, lab), e);
 	json_object_foreach(r->local, key, holds)
-		if (rc == 0 && json_array_size(holds) && strncmp(key, prefix, strlen(prefix)) == 0)
+		if (rc == 0 && json_array_size(holds) && starts_with(key, prefix))
 			rc = check_export(r, parse_labs(r->term, key + strlen(prefix)), e);
 	return rc;
 }

@@ -1,6 +1,6 @@
 #include "ledger_merge.h"
 
-#include <stdlib.h>
+#include <limits.h>
 #include <unistd.h>
 
 #include "files.h"
@@ -35,33 +35,23 @@ static const char PART_SCRIPT[] = "#!/bin/sh\npart=$1\nshift\n"
 	"exec \"$@\" --shard \"$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT\" --out \"$part$SLURM_ARRAY_TASK_ID\"\n";
 
 /* 1 if sbatch or one of the jobs failed. */
-static int wait_for_slurm(const char *const *argv, struct err *e)
+static int submit(struct arena *a, const char *folder, const char *part, const char *const *command, int n, int cpus,
+	struct err *e)
 {
-	int status = command_run(NULL, NULL, (char *const *)(uintptr_t)argv, e);
-	return status < 0 ? -1 : status != 0;
-}
-
-static int submit(const char *folder, const char *part, const char *const *command, int n, int cpus, struct err *e)
-{
-	char program[4096] = "", *script = xasprintf("%s/part.sh", folder);
-	char *array = xasprintf("--array=1-%d", n), *log = xasprintf("--output=%s%%a.log", part);
-	char *cores = xasprintf("--cpus-per-task=%d", cpus);
-	ssize_t length = readlink("/proc/self/exe", program, sizeof program - 1);
-	program[length > 0 ? length : 0] = '\0';
-	const char *const begin[] = { "sbatch", "--wait", array, cores, log, script, part, program };
+	char program[PATH_MAX] = "", *script = path_join(a, folder, "part.sh");
+	if (readlink("/proc/self/exe", program, sizeof program - 1) < 0)
+		return err_errno(e, "cannot find dlab's own program");
+	const char *begin[] = { "sbatch", "--wait", arena_printf(a, "--array=1-%d", n),
+		arena_printf(a, "--cpus-per-task=%d", cpus), arena_printf(a, "--output=%s%%a.log", part), script, part, program };
 	struct buf words = BUF_EMPTY;
 	buf_add(&words, begin, sizeof begin);
 	do
 		buf_add(&words, command, sizeof *command);
 	while (*command++);
-	int rc = file_replace(script, SLICE(PART_SCRIPT), e) == 0 ?
-		wait_for_slurm((const char *const *)(const void *)words.s, e) : -1;
+	int status = file_replace(script, SLICE(PART_SCRIPT), e) != 0 ? -1 :
+		command_run(NULL, NULL, (char *const *)(void *)words.s, e);
 	buf_done(&words);
-	free(cores);
-	free(log);
-	free(array);
-	free(script);
-	return rc;
+	return status < 0 ? -1 : status != 0;
 }
 
 /* If a job never starts, its submissions are then reported as not graded. A job only runs tests: the ledger that
@@ -92,7 +82,7 @@ int parts_by_slurm(struct gradebook *book, struct class *c, const struct grading
 		if (register_part(c, g, folders[i], i + 1, n, e) != 0)
 			return -1;
 	}
-	int rc = submit(g->folder, part, command, n, cpus, e);
+	int rc = submit(&c->arena, g->folder, part, command, n, cpus, e);
 	if (rc > 0)
 		warning_add(c->warnings, "not all Slurm jobs succeeded; their logs are %s*.log. If they reached the "
 			"partition's time limit, set SBATCH_TIMELIMIT and run the same command again", part);

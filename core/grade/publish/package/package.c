@@ -178,10 +178,8 @@ int package_write_actions(const struct package_settings *s, const char *to, stru
 static void fill_in_python(struct buf *text, const char *key, const char *value)
 {
 	struct buf literal = BUF_EMPTY;
-	json_t *string = json_string_nocheck(value);
-	json_print(&literal, string);
+	buf_json_string(&literal, slice_of(value));
 	fill_in(text, key, buf_cstr(&literal));
-	json_decref(string);
 	buf_done(&literal);
 }
 

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
+
 enum { STARTER_GO_VERSION = 19 }; /* the oldest that a starter's go.mod names */
 
 /* A line matches if it contains both phrases. Grading runs in the C.UTF-8 locale, so the messages are in English. */
@@ -69,7 +71,7 @@ static bool is_unknown_command(struct arena *a, const char *line)
 	const char *speaker = path_name(arena_printf(a, "%.*s", (int)n, line)), *rest = line + n + strspn(line + n, ": ");
 	if (word_in(speaker, "sh ash bash dash ksh zsh") || word_in(path_extension(speaker), ".sh"))
 		return true;
-	rest += strncmp(rest, "line ", strlen("line ")) == 0 ? strlen("line ") : 0;
+	rest += starts_with(rest, "line ") ? strlen("line ") : 0;
 	size_t digits = strspn(rest, "0123456789");
 	return digits && rest[digits] == ':' && strchr(rest + digits + 1, ':');
 }
@@ -78,7 +80,7 @@ static bool is_unknown_command(struct arena *a, const char *line)
 static bool quotes_source(const char *line, const char *following)
 {
 	size_t digits = strspn(line, "0123456789"), marks = strspn(following, " \t^~");
-	if (digits && strncmp(line + digits, " |", strlen(" |")) == 0)
+	if (digits && starts_with(line + digits, " |"))
 		return true;
 	return memchr(following, '^', marks) && (following[marks] == '\n' || !following[marks]);
 }

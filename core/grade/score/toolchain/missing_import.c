@@ -2,6 +2,8 @@
 
 #include <ctype.h>
 
+#include "compare.h"
+
 /* --- the SDK --- */
 
 /* Ignoring case: one letter added, dropped or changed, or two swapped. */
@@ -39,7 +41,7 @@ static bool was_added(const struct intake *in, const char *file)
 /* The student is to blame only if the SDK lies where it did on their machine. `extension` is that of its files. */
 static bool is_wrong_sdk_import(struct intake *in, const char *path, const char *extension)
 {
-	const char *last = strncmp(path, "dlab/", strlen("dlab/")) == 0 ? path : path_name(path);
+	const char *last = starts_with(path, "dlab/") ? path : path_name(path);
 	const char *name = arena_printf(&in->arena, "%.*s", (int)strcspn(last, "./"), last);
 	const char *file = arena_printf(&in->arena, "%s%s", name, extension);
 	bool has_folder = strchr(path, '/');
@@ -62,10 +64,10 @@ static bool is_java_library(struct intake *in, const char *package, const char *
 {
 	static const char *const domains[] = { "com.", "org.", "net.", "io.", "edu.", "javax.", "jakarta.", "lombok" };
 	for (size_t i = 0; i < ARRAY_LEN(domains); i++)
-		if (strncmp(package, domains[i], strlen(domains[i])) == 0)
+		if (starts_with(package, domains[i]))
 			return true;
 	const char *top = arena_printf(&in->arena, "%.*s", (int)strcspn(package, "."), package);
-	return strncmp(source + strspn(source, " \t"), "import ", strlen("import ")) == 0 &&
+	return starts_with(source + strspn(source, " \t"), "import ") &&
 		!word_in(top, "java dlab") && !misspells_sdk(top);
 }
 
