@@ -50,8 +50,9 @@ def revealed(data):
 class Credentials(Case):
     def assert_every_view_hides_them(self):
         for name in FORMATS:
-            self.dlab(f"export run.db --as {name} -o out.{name}" + (" --most 9999" if name in ("svg", "mermaid") else ""))
-        for name in ("copy.html", "copy.svg", "copy.txt"):
+            whole = "--most 9999" if name in ("svg", "mermaid") else ""
+            self.dlab(f"export run.db --as {name} -o out.{name} {whole}")
+        for name in ("copy.db", "copy.html", "copy.svg", "copy.txt"):
             self.dlab(f"demo run.db --record {name}")
         for number, words in enumerate(("replay run.db --all", "replay run.db --json", "demo run.db --plain")):
             (self.work / f"out.{number}").write_text(self.dlab(words, env={"COLUMNS": "300"}))
@@ -59,6 +60,7 @@ class Credentials(Case):
             self.assertEqual(revealed(path.read_bytes()), set(), path.name)
         for rest in ("finished", '"again"', "AUTH (hidden); GET visible", "Host: visible", "amqp://lab:(hidden)@n3"):
             self.assertIn(rest, (self.work / "out.json").read_text())
+        self.assertIn("Host: visible", self.dlab("export copy.db --as json"))
 
     @needs_virtual_time
     def test_a_new_run(self):

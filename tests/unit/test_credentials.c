@@ -8,6 +8,7 @@
 
 #define Z8 "ZZZZZZZZ"
 #define Z64 Z8 Z8 Z8 Z8 Z8 Z8 Z8 Z8
+#define Y64 "yyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyy"
 #define GET "*2\r\n$3\r\nGET\r\n$1\r\nx\r\n"
 #define HTTP "GET / HTTP/1.1\r\n\r\n"
 #define NATS "CONNECT {\"verbose\":false}\r\n"
@@ -18,7 +19,8 @@ static const struct { struct slice opening, bytes; const char *label; } cases[] 
 	CASE("", "*2\r\n$4\r\nAUTH\r\n$8\r\n" Z8 "\r\n" GET, "AUTH (hidden); GET x"),
 	CASE(GET, GET "*3\r\n$4\r\nauth\r\n$1\r\nZ\r\n$6\r\nZ\r\n*ZZ\r\n", "GET x; auth (hidden) (hidden) (hidden)"),
 	CASE("", "*5\r\n$5\r\nHELLO\r\n$1\r\n3\r\n$4\r\nAUTH\r\n$1\r\nZ\r\n$2\r\nZZ\r\n", "HELLO 3 AUTH (hidden) (hidden)"),
-	CASE("", "*5\r\n$7\r\nMIGRATE\r\n$1\r\nh\r\n$5\r\nAUTH2\r\n$1\r\nZ\r\n$1\r\nZ\r\n", "MIGRATE h AUTH2 (hidden) (hidden)"),
+	CASE("", "*5\r\n$7\r\nMIGRATE\r\n$1\r\nh\r\n$5\r\nAUTH2\r\n$1\r\nZ\r\n$1\r\nZ\r\n",
+		"MIGRATE h AUTH2 (hidden) (hidden)"),
 	CASE("", "*4\r\n$3\r\nACL\r\n$7\r\nSETUSER\r\n$1\r\nZ\r\n$3\r\n>ZZ\r\n", "ACL SETUSER (hidden) (hidden)"),
 	CASE("", "*4\r\n$11\r\nrequirepass\r\n$2\r\nZZ\r\n$4\r\nport\r\n$1\r\n1\r\n", "requirepass (hidden) port 1"),
 	CASE("", "AUTH " Z64 Z64 Z64 "\r\nPING\r\n", "AUTH (hidden)"),
@@ -40,6 +42,7 @@ static const struct { struct slice opening, bytes; const char *label; } cases[] 
 	CASE(POSTGRES, "Q\0\0\0\x21" "SELECT f('pg://u:ZZZZ@h', 1)\0", "SELECT f('pg://u:(hidden)@h', 1)"),
 	CASE("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "\0\0\x0c\1\5\0\0\0\1\x82\x84\x57\x08" Z8, "GET /"),
 	CASE("", "*3\r\n$3\r\nSET\r\n$4\r\nauth\r\n$1\r\n7\r\n", "SET auth 7"),
+	CASE("", "SET " Y64 Y64 Y64 " 10704\n", "SET " Y64 Y64 Y64 " "),
 	CASE("", "-NOAUTH Authentication required.\r\n", "-NOAUTH Authentication required."),
 	CASE("", "write token=33 to http://n1:8000/a@b http://[::1]:80\n",
 		"write token=33 to http://n1:8000/a@b http://[::1]:80"),

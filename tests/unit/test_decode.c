@@ -256,10 +256,12 @@ static void test_rows_have_the_columns_of_their_statement(void **state)
 	const struct slice sync = SLICE("S"), ready = SLICE("ZI");
 	PG(0, SLICE("Pa\0select a\0\0\0"), SLICE("DSa\0"), SLICE("P\0select b\0\0\0"), SLICE("DS\0"), SLICE("H"));
 	PG(1, SLICE("1"), PG_COLUMN("a", "\0\x17"), SLICE("1"), PG_COLUMN("b", "\0\x19"));
-	PG(0, PG_BIND("", "a"), PG_EXECUTE(""), sync, PG_BIND("p", ""), PG_BIND("", "a"), PG_EXECUTE("p"), PG_EXECUTE(""), sync);
+	PG(0, PG_BIND("", "a"), PG_EXECUTE(""), sync, PG_BIND("p", ""), PG_BIND("", "a"), PG_EXECUTE("p"),
+		PG_EXECUTE(""), sync);
 	assert_string_equal(PG(1, PG_ROW, ready, PG_ROW, PG_ROW, ready), "a=825373492; b=1234; a=825373492");
 
-	PG(0, PG_BIND("", ""), PG_EXECUTE(""), PG_BIND("", ""), PG_EXECUTE(""), sync, PG_BIND("", "a"), PG_EXECUTE(""), sync);
+	PG(0, PG_BIND("", ""), PG_EXECUTE(""), PG_BIND("", ""), PG_EXECUTE(""), sync,
+		PG_BIND("", "a"), PG_EXECUTE(""), sync);
 	assert_string_equal(PG(1, SLICE("ESERROR\0\0"), ready, PG_ROW, ready), "ERROR; a=825373492");
 
 	PG(0, SLICE("P\0copy\0\0\0"), PG_BIND("", ""), PG_EXECUTE(""), sync, SLICE("c"), sync);

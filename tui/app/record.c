@@ -111,8 +111,8 @@ static int save_run(const char *run, const char *file, struct err *e)
 	FILE *empty = fopen(draft, "wx"); /* says better than SQLite why the folder cannot be written */
 	if (!empty || fclose(empty) != 0)
 		err_errno(e, "cannot write %s", file);
-	bool made = empty && store_copy(run, draft, e) == 0 && store_amend(draft, places, ARRAY_LEN(places), 0, e) == 0 &&
-		store_copy(draft, part, e) == 0;
+	bool made = empty && store_copy(run, draft, e) == 0 && store_hide_credentials(run, draft, e) == 0 &&
+		store_amend(draft, places, ARRAY_LEN(places), 0, e) == 0 && store_copy(draft, part, e) == 0;
 	int rc = !made ? -1 : store_rename(part, file, e);
 	unlink(draft);
 	unlink(part);

@@ -100,7 +100,8 @@ static void nats_report(struct reading *r, struct slice line, struct slice subje
 static void nats_take(struct reading *r, struct unit u)
 {
 	struct nats *nats = r->state;
-	struct slice content = u.start, line = payload_take_line(&content), words = line, operation = nats_take_word(&words);
+	struct slice content = u.start, line = payload_take_line(&content);
+	struct slice words = line, operation = nats_take_word(&words);
 	nats->is_route |= nats_is_one_of(line, "RS+ RMSG");
 	if (nats_is_one_of(line, "INFO") && !nats->has_info[r->side]) {
 		nats->has_info[r->side] = true;

@@ -5,6 +5,7 @@
 #include "credentials.h"
 #include "framing.h"
 #include "payload_text.h"
+#include "shorten.h"
 
 /* A program often writes one message in several pieces. A body follows its headers as late as Nagle's algorithm and a
  * delayed acknowledgement allow (RFC 9293, sections 3.7.4 and 3.8.6.3). */
@@ -122,7 +123,7 @@ static bool needs_context(const struct recorded_connection *c, const struct pack
 
 static enum payload_form print_unframed(struct buf *b, struct slice bytes)
 {
-	struct slice start = payload_start(bytes, PACKET_TEXT_MAX);
+	struct slice start = { bytes.s, bytes.n > PACKET_TEXT_MAX ? shorten_boundary(bytes, PACKET_TEXT_MAX) : bytes.n };
 	enum payload_form form = start.n ? payload_form_of(start) : PAYLOAD_BINARY;
 	struct buf label = BUF_EMPTY;
 	if (form != PAYLOAD_BINARY)

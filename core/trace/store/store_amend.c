@@ -49,6 +49,38 @@ int store_amend_verdict(const char *path, const struct store_meta *m, struct err
 	return rc;
 }
 
+static int rewrite_messages(const struct trace *trace, const char *path, struct err *e)
+{
+	char *plain = store_plain_path(path);
+	sqlite3 *db = NULL;
+	bool ok = sqlite3_open_v2(plain, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK &&
+		run_and_free(db, sqlite3_mprintf("BEGIN; INSERT INTO meta VALUES(%Q, 'hidden')", STORE_CREDENTIALS));
+	for (uint64_t seq = 1; ok && seq <= trace_count(trace); seq++) {
+		const struct event *m = trace_at(trace, seq);
+		if (m->text.n && (m->kind == EVENT_SEND || m->kind == EVENT_CALL || m->kind == EVENT_REPLY))
+			ok = run_and_free(db, sqlite3_mprintf("UPDATE events SET text = '%.*q' WHERE seq = %llu",
+				SLICE_ARG(m->text), (unsigned long long)seq));
+	}
+	ok = ok && sqlite3_exec(db, "COMMIT", NULL, NULL, NULL) == SQLITE_OK;
+	int rc = ok ? 0 : err_set(e, "cannot update %s: %s", path, sqlite3_errmsg(db));
+	sqlite3_close(db);
+	free(plain);
+	return rc;
+}
+
+int store_hide_credentials(const char *run_file, const char *copy, struct err *e)
+{
+	struct store_loaded loaded;
+	struct store_run *run = store_open(run_file, e);
+	int rc = run ? 0 : -1;
+	if (run && !store_meta_get(run, STORE_CREDENTIALS).s && (rc = store_load(run, &loaded, e)) == 0) {
+		rc = rewrite_messages(loaded.trace, copy, e);
+		store_loaded_done(&loaded);
+	}
+	store_close(run);
+	return rc;
+}
+
 int store_copy(const char *from, const char *to, struct err *e)
 {
 	char *plain = store_plain_path(from), *plain_to = store_plain_path(to);

@@ -45,6 +45,8 @@ struct slice store_move_command(struct arena *, const struct store_move *, struc
 int store_amend(const char *path, const struct store_pair *, size_t n, uint64_t evidence, struct err *);
 /* The same with a list of evidence, in which 0 is ignored. Without a list, the evidence stays. */
 int store_amend_verdict(const char *path, const struct store_meta *, struct err *);
+/* If an older release made the run, replaces the messages in its copy with what readers show: without credentials. */
+int store_hide_credentials(const char *run_file, const char *copy, struct err *);
 /* Copies a finished run into a new file, without the remains of values that were replaced. */
 int store_copy(const char *from, const char *to, struct err *);
 
