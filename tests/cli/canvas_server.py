@@ -167,7 +167,7 @@ class Canvas(Assignment):
         super().__init__(history, **settings)
         self.failure_rate, self.random, self.files = failure_rate, random.Random(seed), {}
         self.steps, self.faults, self.leaked = collections.Counter(), collections.Counter(), []
-        self.lock = threading.Lock()
+        self.lock, self.is_section_limited = threading.Lock(), False
         self.after, self.instead = lambda step: None, {}
         self.api, self.storage = Server(self), Server(self)
         self.url, self.link_origin = self.api.origin + API.removeprefix("/api/v1"), self.api.origin
@@ -212,6 +212,7 @@ class Canvas(Assignment):
                 f"PUT {student}": "comment" if "comment[text_comment]" in form else "grade",
                 f"POST {student}/comments/files": "permit", f"DELETE {student}/comments/(\\d+)": "delete",
                 f"GET {COURSE}/groups": "list_groups", f"GET {COURSE}/late_policy": "late_policy",
+                f"GET {COURSE}/enrollments": "enrollments",
                 "GET /api/v1/files/(\\d+)/create_success": "confirm"}.items():
             found = re.fullmatch(pattern, f"{request.command} {path}")
             if found and student in pattern:
@@ -237,6 +238,11 @@ class Canvas(Assignment):
     def late_policy(self, form):
         policy = {"late_submission_deduction_enabled": True, "late_submission_deduction": self.late_percent}
         return (200, {"late_policy": policy}) if self.late_percent else NOT_FOUND
+
+    def enrollments(self, form):
+        assert form["user_id"] == "self"
+        return 200, [{"user_id": TEACHER, "type": "TaEnrollment",
+                      "limit_privileges_to_course_section": self.is_section_limited}]
 
     def list_groups(self, form):
         """The course also has a group in another set, with all students."""

@@ -17,6 +17,14 @@ def moodle_time(time):
     return f"{time:%A}, {time.day} {time:%B %Y}, {time.hour % 12 or 12}:{time:%M %p}"
 
 
+def moodle_duration(time):
+    """The largest unit and the next one, unless that is 0 (format_time in lib/moodlelib.php)."""
+    parts = [(time.days, "day"), (time.seconds // 3600, "hour"), (time.seconds // 60 % 60, "min"),
+             (time.seconds % 60, "sec")]
+    first = next(index for index, (count, _) in enumerate(parts) if count)
+    return " ".join(f"{count} {unit}{'s' * (count > 1)}" if count else "" for count, unit in parts[first:first + 2])
+
+
 class Moodle:
     """`participants` maps each user to their number in this assignment, and `groups` to their group's."""
 
@@ -48,8 +56,7 @@ class Moodle:
         due = self.extensions.get(user, self.overrides.get(user, self.due))
         items = ["Submitted for grading" if user in self.work else "No submission"]
         if due and user in self.work and self.work[user][0] > due:
-            late = self.work[user][0] - due
-            items.append(f"{late.days} days {late.seconds // 3600} hours late")
+            items.append(f"{moodle_duration(self.work[user][0] - due)} late")
         if user in self.scores:
             items.append("Graded")
         elif due and user not in self.work:

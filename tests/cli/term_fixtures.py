@@ -19,6 +19,7 @@ for line in sys.stdin:
 """
 DUE = {name: datetime.datetime(2027, month, 12, 23, 59) for month, name in enumerate(["one", "two", "three"], 3)}
 POLICY = "late: 10% per day\ncutoff: 5 days\n"
+ON_TIME = ("--confirm", "unknown-time")  # the answer for a download without times, after the due date
 UNREADABLE = {"notes.txt": "no code"}
 
 

@@ -7,7 +7,7 @@ import shutil
 from class_fixtures import zipped
 from harness import main
 from moodle_site import RELEASES, Moodle
-from term_fixtures import BROKEN, DUE, ECHO, GOOD, POLICY, UNREADABLE, course, export, recorded
+from term_fixtures import BROKEN, DUE, ECHO, GOOD, ON_TIME, POLICY, UNREADABLE, course, export, recorded
 from test_grade_holds import codes
 from test_platform_facts import ONE, CanvasTest
 
@@ -125,12 +125,12 @@ class Latecomers(OverdueTest):
         for work in UNREADABLE, own_work("b"):
             self.put({"one-submissions": {"one-a": BROKEN, "one-b": work}})
             said = self.dlab("one-submissions", *ONE, status=3)
-        self.assertEqual(codes(said), {"changed-after-deadline"})
+        self.assertEqual(codes(said), {"unknown-time"})
 
     def test_a_late_batch_of_its_own(self):
         self.put({"class": dict.fromkeys("abc", BROKEN), "late/d": GOOD, **roster(**dict.fromkeys("abcd", ""))})
         self.dlab("class", *ONE, "--roster", "roster.csv")
-        self.assertEqual(codes(self.dlab("late", *ONE, status=3)), {"changed-after-deadline"})
+        self.assertEqual(codes(self.dlab("late", *ONE, status=3)), {"unknown-time"})
 
     def grade_during_extension(self, hours_since_its_end, work):
         """The class was graded three days ago."""
@@ -144,24 +144,23 @@ class Latecomers(OverdueTest):
         self.put({"class/b": GOOD})
 
     def test_work_that_is_graded_after_its_extension(self):
-        for earlier in {}, {"b": BROKEN}:
+        for earlier, code in ({}, "unknown-time"), ({"b": BROKEN}, "changed-after-deadline"):
             for hours in -2, 2, 30:
                 with self.subTest(hours=hours, earlier=list(earlier)):
                     self.grade_during_extension(hours, earlier)
                     said = self.dlab("class", *ONE, status=3 if hours > 0 else 0)
-                    self.assertEqual(codes(said), {"changed-after-deadline"} if hours > 0 else set())
-                    self.assertEqual(f"Held back: b (first seen {hours} h " in said, hours > 0)
+                    self.assertEqual(codes(said), {code} if hours > 0 else set())
 
-    def test_sections_are_not_late(self):
+    def test_each_section_takes_one_answer(self):
         self.put({"first": dict.fromkeys("ab", BROKEN), "second/c": GOOD, **roster(**dict.fromkeys("abc", ""))})
         for section in "first", "second":
-            self.dlab(section, *ONE, "--roster", "roster.csv")
+            self.dlab(section, *ONE, *ON_TIME, "--roster", "roster.csv")
 
 
 class Teams(OverdueTest):
     def test_work_under_one_members_name(self):
         self.put({"class/a": GOOD, **roster(a="red", b="red", c="blue", d="blue")})
-        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv")
         self.assertEqual((self.missing(), self.term("one")["b"]), (["c", "d"], "missing"))
         self.put({"class/blue": BROKEN})
         self.dlab("class", *ONE, "--roster", "roster.csv")
@@ -181,7 +180,7 @@ class Teams(OverdueTest):
 
     def test_a_teams_name_with_a_copy_for_each_member(self):
         self.put({"class": {"a": GOOD, "b": GOOD}, **roster(a="Team Red", b="Team Red", c="blue", d="blue")})
-        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv")
         self.adjust("team-red,one,,-2,style\nblue,one,score,1,oral exam")
         self.assertEqual(self.term("one"), {"a": "8", "b": "8", "c": "1", "d": "1"})
 

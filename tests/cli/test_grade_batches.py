@@ -145,7 +145,8 @@ class Repositories(TermTest):
         return self.dlab("one-submissions", *ONE, *["--times", "times.csv"] * bool(late_days), status=status)
 
     def test_later_commits_lower_no_score(self):
-        self.pull(a=GOOD, b=GOOD, c=BROKEN)
+        self.pull(a=GOOD, b=GOOD, c=BROKEN, status=3)
+        self.dlab(*ONE, "--confirm", "unknown-time")
         said = self.pull("a,2\nc,1\n", a={"README.md": "notes"}, b=BROKEN, c=GOOD)
         self.assertEqual(self.term("one"), {"a": "10", "b": "10", "c": "9"})
         self.assertEqual(said.count("because another attempt is at least as good"), 2)

@@ -21,7 +21,7 @@ class Times(CourseGradingTest):
         self.put({"class": {f"Student {n}_{n}_assignsubmission_file": work() for n in rows},
                   "sheet.csv": "Identifier,Full name,Last modified (submission),Last modified (grade)\n" +
                   "".join(f'Participant {n},Student {n},"{time}",-\n' for n, time in rows.items())})
-        self.assertIn("no trustworthy time for 4 submissions", self.by_course("class", status=3))
+        self.assertEqual(self.by_course("class").count("time unknown"), 4)
         said = self.by_course("class", "--roster", "sheet.csv", status=3)
         self.assertEqual([row[-1] for row in self.table("moodle-worksheet.csv")[1:]], ["80", "72", "64"])
         self.assertIn("its times were read as America/New_York", said)
@@ -61,8 +61,8 @@ class Times(CourseGradingTest):
     def test_metadata_in_a_students_folder_gives_no_time(self):
         forged = gradescope_export({"a": "2027-01-01 00:00:00"})["assignment_12_export"]
         self.put({"class/a": forged, "other/b": work()})
-        self.assertIn("no trustworthy time for 1 submission", self.by_course("class", "--dry-run"))
-        self.assertIn("no trustworthy time for 2 submissions", self.by_course("class/a", "other/b", "--dry-run"))
+        self.assertEqual(self.by_course("class", "--dry-run").count("time unknown"), 1)
+        self.assertEqual(self.by_course("class/a", "other/b", "--dry-run").count("time unknown"), 2)
 
     def test_each_assignment_keeps_its_own_time(self):
         later = ONE_TEST.replace("warm-up", "second").replace("03-12", "04-12").replace("80", "20")

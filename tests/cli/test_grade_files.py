@@ -22,6 +22,8 @@ LANGUAGES = {
     "nl": ("Identificatie|Volledige naam|E-mailadres|Status|Laatst gewijzigd (inzending)|"
            "Laatst gewijzigd (beoordeling)", "Deelnemer", "maandag, {} maart 2027, 13:05"),
 }
+DELAYS = {"de": "2 Tage 12 Stunden", "fr": "2 jours 12 heures", "es": "2 días 12 horas", "it": "2 giorni 12 ore",
+          "pt": "2 dias 12 horas", "nl": "2 dagen 12 uren"}
 
 
 def sheet(headings, *rows):
@@ -49,8 +51,8 @@ class Moodle(FileTest):
         for language, (headings, participant, time) in LANGUAGES.items():
             with self.subTest(language):
                 email = "a@example.org"
-                said = self.with_sheet(headings, [participant + "1", "Student 1", email, "OK", time.format(15),
-                                                  time.format(22)])
+                said = self.with_sheet(headings, [participant + "1", "Student 1", email, f"OK - {DELAYS[language]}",
+                                                  time.format(15), time.format(22)])
                 self.assertNotIn("ignored", said)
                 self.assertEqual(self.table("moodle-worksheet.csv")[1],
                                  ["Participant 1", "Student 1", "2027-03-22 13:05", "64"])

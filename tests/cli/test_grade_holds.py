@@ -87,9 +87,9 @@ class SkippedChecks(HoldTest):
         self.put({"class": {"sa": GOOD, "sc": GOOD, "sd": GOOD}})
         self.dlab("class", *ONE)
         due_in(-2)
-        self.assertRegex(self.dlab(*ONE, status=3), r"or improved since.*\n  Held back: sa, sc, sd\.")
+        self.assertRegex(self.dlab(*ONE, status=3), r"(?s)Held back: sb, sc, sd\..*or improved since.*Held back: sa\.")
         self.put({"times.csv": "student,days\nsa,2\n"})
-        self.dlab(*ONE, "--times", "times.csv", "--confirm", "changed-after-deadline")
+        self.dlab(*ONE, "--times", "times.csv")
         self.assertEqual(self.scores(), {"sa": 8, "sb": 10, "sc": 10, "sd": 10})
 
 
@@ -277,7 +277,7 @@ class KnownFacts(HoldTest):
         canvas = self.open(range(101, 105))
         self.hand_in(*range(101, 105))
         self.download()
-        canvas.history = {101: canvas.history[101]}
+        canvas.history, canvas.is_section_limited = {user: canvas.history[user] for user in (101, 102, 103)}, True
         self.assertNotIn("left the course", self.push(status=3))
         self.assertEqual(len(self.imported()), 4)
 
@@ -286,7 +286,7 @@ class KnownFacts(HoldTest):
         canvas = self.open(users, groups={user: (user - 97) // 4 for user in users})
         self.hand_in(*users[::4])
         self.download()
-        canvas.history = {user: canvas.history[user] for user in users[:12]}
+        canvas.history, canvas.is_section_limited = {user: canvas.history[user] for user in users[:12]}, True
         self.assertNotIn("left the course", self.push(status=3))
         self.assertEqual(len(self.imported()), 12 + 3)
 

@@ -6,7 +6,7 @@ import shutil
 from class_fixtures import zipped
 from harness import main
 from moodle_site import RELEASES, Moodle
-from term_fixtures import BROKEN, DUE, GOOD, POLICY, course, export
+from term_fixtures import BROKEN, DUE, GOOD, ON_TIME, POLICY, course, export
 from test_grade_absences import FOR_YEARS, OverdueTest, own_work, roster
 from test_grade_holds import codes
 from test_platform_facts import ONE, after_due
@@ -19,7 +19,7 @@ KEPT = "keeps its owners"
 class Owners(OverdueTest):
     def grade_teams(self):
         self.put({"class": {"red": GOOD, "blue": BROKEN}, **roster(a="red", b="red", c="blue", d="blue", e="", f="x")})
-        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv")
 
     def scores_of(self, logins):
         return [self.term("one")[login] for login in logins]
@@ -67,7 +67,7 @@ class Owners(OverdueTest):
 
     def test_sections_and_teams_without_work_may_change(self):
         self.put({"class": {"a": GOOD, "b": BROKEN}, **roster(a="monday", b="monday")})
-        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv")
         self.put(roster(a="friday", b="monday"))
         self.assertNotIn(KEPT, self.dlab("class", *ONE, "--roster", "roster.csv"))
 
@@ -173,7 +173,7 @@ class UnseenAttempts(OverdueTest):
     def test_classroom_50s_times_are_the_students_own(self):
         folder = "ds-one_submissions_2024_04_01_T_09_00_00"
         self.put({folder: {"ds-one-a": GOOD, "scores.csv": f"username,datetime,late\na,{after_due(30)},true\n"}})
-        self.assertIn("which students can set", self.dlab(folder, *ONE))
+        self.assertIn("which students can set", self.dlab(folder, *ONE, *ON_TIME))
         self.assertEqual(self.term("one"), {"a": "10"})
 
 
@@ -232,7 +232,7 @@ class OwingNothing(OverdueTest):
 
     def test_only_the_instructor_says_that_someone_has_left(self):
         self.put({**course(three="manual: report 5"), "first": {"a": BROKEN, "b": GOOD}, **roster(a="", b="")})
-        self.dlab("first", *ONE, "--roster", "roster.csv")
+        self.dlab("first", *ONE, *ON_TIME, "--roster", "roster.csv")
         self.put({"second/a": {**BROKEN, "notes.txt": ""}, **roster(a="")})
         self.assertRegex(self.dlab("second", *TWO, "--roster", "roster.csv"), r"as missing\.\n  Not listed: b\.")
         self.assertEqual((self.term("two")["b"], self.missing()), ("missing", []))

@@ -4,7 +4,7 @@ import re
 import shutil
 
 from harness import main
-from term_fixtures import BROKEN, GOOD, POLICY, TermTest, course, export, recorded
+from term_fixtures import BROKEN, GOOD, ON_TIME, POLICY, TermTest, course, export, recorded
 from test_grade_holds import HoldTest, codes
 
 ONE, TWO = (("--course", "course", "--labs", name) for name in ("one", "two"))
@@ -17,7 +17,7 @@ class PromiseTest(TermTest):
         super().setUp()
         self.use_past_due_dates()
         self.put({**course(one="manual: report 5"), "class": {"a": GOOD, "b": BROKEN}})
-        self.dlab("class", *ONE)
+        self.dlab("class", *ONE, *ON_TIME)
 
     def adjust(self, file, *rows, out="grades", status=0):
         """Each row is "student,item,points,reason". Without rows, the file is passed as it is."""
@@ -195,8 +195,8 @@ class Exports(PromiseTest):
     def test_missing_and_excused_work_has_no_cells(self):
         self.put({"roster.csv": "Username\na\nb\nc\nd\n", "second/c": GOOD, "third/d": GOOD,
                   "left.csv": "student,assignment,item\na,two,left\n"})
-        self.dlab("second", *TWO, "--roster", "roster.csv", "--adjust", "left.csv")
-        self.dlab("third", "--labs", "three")
+        self.dlab("second", *TWO, *ON_TIME, "--roster", "roster.csv", "--adjust", "left.csv")
+        self.dlab("third", "--labs", "three", *ON_TIME)
         said = self.dlab("--labs", "one,two", "--roster", "roster.csv")
         self.assertEqual([{row["SIS Login ID"]: row[name] for row in self.rows(f"canvas.{name}.csv")[1:]}
                           for name in ("one", "two")], [{"a": "10", "b": "0"}, {"c": "10"}])
@@ -221,9 +221,10 @@ class HeldScores(HoldTest):
         self.use_past_due_dates()
         self.put({**course(POLICY + "slip days: 2\n"), "first/a": GOOD, "first/b": BROKEN, "later/b": GOOD,
                   "second": {"a": BROKEN, "b": {**GOOD, "notes.txt": ""}}})
-        self.dlab("first", *ONE)
+        self.dlab("first", *ONE, *ON_TIME)
         self.dlab("later", *ONE, status=3)
-        self.assertRegex(self.dlab("second", *TWO), r"one: .*\n  Still held: b \(changed-after-deadline\)")
+        self.assertRegex(self.dlab("second", *TWO, *ON_TIME),
+                         r"one: .*\n  Still held: b \(changed-after-deadline\)")
         self.assertEqual(self.table("grades.csv"), [
             ["submission", "one", "two", "total", "of", "held"], ["a", "10", "0", "10", "20", ""],
             ["b", "", "10", "", "20", "one 10 (changed-after-deadline)"]])

@@ -7,7 +7,7 @@ import stat
 
 from class_fixtures import SBATCH
 from harness import main
-from term_fixtures import BROKEN, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export
+from term_fixtures import BROKEN, ECHO, GOOD, ON_TIME, POLICY, UNREADABLE, TermTest, course, export
 
 ONE, TWO = ("--course", "course", "--labs", "one"), ("--course", "course", "--labs", "two")
 WRONG = {**GOOD, "echo.py": ECHO.replace('.get("echo")', '.get("other")')}
@@ -59,10 +59,9 @@ class Undo(TermTest):
 
     def test_other_signs_of_a_wrong_download(self):
         self.put({**course(), "new": canvas(600, ECHO), "old": canvas(500, ECHO),
-                  "Two (1)": {"a": BROKEN, "b": BROKEN},
-                  "export": export("two", *[(login, 1, BROKEN) for login in "abc"])})
+                  "Two (1)": {"a": BROKEN, "b": BROKEN}})
         self.dlab("new", *ONE)
-        for download, doubt in (("old", "an old download"), ("export", "around the due date of two"),
+        for download, doubt in (("old", "an old download"),
                                 ("Two (1)/", "by its name, Two (1) is the download for two")):
             self.assertIn(doubt, self.dlab(download, *ONE, status=2))
         self.assertIn("an old download", self.dlab("old", *ONE, "--dry-run"))
@@ -74,7 +73,7 @@ class Undo(TermTest):
         self.use_past_due_dates()
         self.put({**course(), "class/a": GOOD, "days.csv": "student,days\na,2\n", "roster.csv": "Username\na\nb\n",
                   "rubric.json": '{"late": {"days": {"a": 1}}}', "points.csv": "student,points,reason\na,-3,style\n"})
-        self.dlab("class", *ONE)
+        self.dlab("class", *ONE, *ON_TIME)
         for words in ("--rubric", "rubric.json"), ("--times", "days.csv"), ("--adjust", "points.csv"), (
                 "--roster", "roster.csv"), ("--forget", "adjustments"):
             self.dlab(*words)
@@ -168,7 +167,7 @@ class Assistants(TermTest):
         self.put({**course(), "first/a": GOOD, "second/a": BROKEN, "points.csv": "student,points,reason\na,2,bonus\n",
                   "days.csv": "student,days\na,1\n", "teams.csv": "Username,Group\na,Red\n", "rubric.json": "{}",
                   "named.csv": "student,assignment,points,reason\na,one,2,bonus\n", "all.csv": "Username\na\nb\n"})
-        self.dlab("first", *ONE)
+        self.dlab("first", *ONE, *ON_TIME)
         self.dlab("second", *TWO)
         for words in (("--adjust", "points.csv"), ("--times", "days.csv"), ("--roster", "teams.csv"),
                       ("--rubric", "rubric.json"), ("--forget", "times")):
@@ -197,7 +196,7 @@ class Assistants(TermTest):
     def test_a_roster_warning_names_its_assignments(self):
         self.use_past_due_dates()
         self.put({**course(), "first/a": GOOD, "second": {"a": BROKEN, "b": BROKEN}, "all.csv": "Username\na\nb\nc\n"})
-        self.dlab("first", *ONE)
+        self.dlab("first", *ONE, *ON_TIME)
         self.dlab("second", *TWO)
         self.assertEqual(re.findall(r"(\w+): .* no submission.\n  Missing: (.*)\.",
                                     self.dlab("--roster", "all.csv", "--labs", "one,two")),
@@ -207,7 +206,6 @@ class Assistants(TermTest):
         self.put({**course(), "first": {"a_11_21_echo.py": ECHO, "b_LATE_12_22_echo.py": ECHO},
                   "second": canvas(600, WRONG["echo.py"]), "days.csv": "student,days\n12,2\n"})
         self.assertIn("has no times", self.dlab("first", *ONE, status=3))
-        self.assertIn("has no times", self.dlab(*ONE, status=3))
         self.assertNotIn("has no times", self.dlab("first", *ONE, "--times", "days.csv") + self.dlab(*ONE))
         self.assertIn("has no times", self.dlab("second", *TWO))
         self.assertNotIn("has no times", self.dlab(*TWO))

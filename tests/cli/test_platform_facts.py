@@ -66,18 +66,19 @@ class CanvasFacts(CanvasTest):
         canvas.overrides = {102: after_due(48), 103: None, 106: after_due(-24)}
         canvas.statuses = {(104, 1): ("extended", None), (105, 1): ("late", 3 * 3600)}
         self.assertRegex(self.download("--times", canvas.url, work=GOOD, status=3),
-                         r"own due date.*\n  Held back: s106_106 \(due Thu [^,]*\)\.")
+                         r"due date is Thu .* in Canvas, but Fri .*\n  Held back: s106_106 \(due Thu [^,]*\)\.")
         self.push("--yes")
         self.assertEqual(canvas.scores, {101: 7, 102: 9, 103: 10, 104: 10, 105: 9, 106: 7})
         canvas.overrides = {101: after_due(72), 103: None}
-        self.assertRegex(self.push(status=3), r"Held back: s101_101 \(extension until .*\), s102_102 \(3 days late")
-        self.assertEqual((canvas.scores[101], canvas.scores[102]), (7, 9))
+        self.assertRegex(self.push(status=3), r"Held back: s102_102 \(3 days late")
+        self.assertEqual((canvas.scores[101], canvas.scores[102]), (10, 9))
         self.download("--times", canvas.url, "--push", canvas.url, work=GOOD)
         self.assertEqual((canvas.scores[101], canvas.scores[102]), (10, 7))
         self.put({"times.csv": f"student,submitted\n101,{after_due(80)}\n"})
         self.assertIn("one from 10 to 9", self.dlab("--labs", "one", "--times", "times.csv"))
+        self.dlab("--undo", "4", status=(0, 3))
         self.assertIn("one from 9 to 6", self.dlab("--undo", "3"))
-        self.dlab("--labs", "one", "--forget", "times", status=3)
+        self.dlab("--labs", "one", "--forget", "times", "--forget", "roster", status=3)
         self.assertNotIn("extended to", self.output("students/s102_102/index.html"))
 
     def test_the_classs_date_and_policy_in_canvas(self):
@@ -85,7 +86,7 @@ class CanvasFacts(CanvasTest):
         self.hand_in(101)
         self.hand_in(102, hours=30)
         self.assertIn("Held back: s102_102.", self.download("--times", canvas.url, work=GOOD, status=3))
-        self.assertRegex(self.push(status=3), r"lateness was counted from .*\n  Held back: s102_102\.")
+        self.assertRegex(self.push(status=3), r"Sat .* in Canvas, but Fri .*\n  Held back: s102_102\.")
         canvas.settings["due_at"], canvas.late_percent = after_due(0), 10
         self.assertRegex(self.push(status=3), r"lose points twice\.\n  Held back: s102_102\.")
         self.assertEqual(canvas.scores, {101: 10})

@@ -213,7 +213,7 @@ class MoodleTerm(PlatformTerm):
     def play(self, name, groups, release, addresses):
         model = Model(name, self.users, groups)
         numbers = self.random.sample(range(1, 4 * STUDENTS), STUDENTS)
-        site = Moodle(dict(zip(self.users, numbers)), groups, release, POINTS)
+        site = Moodle(dict(zip(self.users, numbers)), groups, release, POINTS, model.time(0))
         site.addresses.update(addresses)
         for number in range(ROUNDS):
             for user, hours, kind in self.submissions(model, 0.3 if number else 1):

@@ -47,20 +47,22 @@ void grade_note_excuses(struct grade_session *s)
 static json_t *facts_of(struct grade_session *s, struct canvas_assignment *a, const json_t *submission)
 {
 	int64_t group = canvas_group_id(a, submission);
-	json_t *facts = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:o}",
+	bool is_never_due = canvas_is_never_due(a, submission);
+	json_t *facts = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:o}",
+		"extension", is_never_due ? json_text(submission, "submitted_at") : canvas_extension(a, submission),
 		ROSTER_CANVAS_TEAM, group ? arena_printf(&a->canvas.arena, "%lld", (long long)group) : "",
 		ROSTER_CANVAS_TEAM_NAME, group ? canvas_group_name(a, submission) : "",
 		ROSTER_CANVAS_SHARED, group && canvas_grades_groups_together(a) ? "yes" : "",
 		ROSTER_CANVAS_FILES, canvas_has_groups(a) ? canvas_uploads(a, submission) : "",
 		ROSTER_CANVAS_DUE, json_text(submission, "cached_due_date"),
-		ROSTER_CANVAS_NEVER_DUE, canvas_is_never_due(a, submission) ? "yes" : "",
+		ROSTER_CANVAS_NEVER_DUE, is_never_due ? "yes" : "",
 		ROSTER_CANVAS_ATTEMPTS, canvas_attempts(a, submission));
 	for (int lab = 0; lab < s->o.labs_n; lab++)
 		set_excuse(s, facts, s->o.labs[lab]->id, json_is_true(json_get(submission, "excused")) ? "yes" : "");
 	return facts;
 }
 
-/* {"url": TEXT, "uploads": {ID: true}, "listed": the class list, "rows": the facts for each roster row}; owned. */
+/* {"url": TEXT, "uploads": {ID: true}, "listed": the whole class list, "rows": the facts for each roster row}; owned. */
 static json_t *read_facts(struct grade_session *s, struct canvas_assignment *a)
 {
 	json_t *rows = json_array(), *uploads = json_object(), *value;
@@ -72,7 +74,7 @@ static json_t *read_facts(struct grade_session *s, struct canvas_assignment *a)
 		json_array_append_new(rows, submission ? facts_of(s, a, submission) : json_object());
 	}
 	return json_pack("{s:o, s:o, s:o*, s:o}", "url", json_string_nocheck(a->canvas.url), "uploads", uploads,
-		"listed", a->is_listed ? canvas_class_list(a) : NULL, "rows", rows);
+		"listed", a->is_listed && a->sees_all ? canvas_class_list(a) : NULL, "rows", rows);
 }
 
 int grade_read_canvas(struct grade_session *s, struct err *e)
@@ -172,18 +174,6 @@ static bool is_unlisted(const json_t *listed, const json_t *person)
 	return json_get(person, "canvas_id") && !json_get(listed, person_get(person, "canvas_id"));
 }
 
-/* Otherwise the token may see only one section. */
-static bool lacks_few_submitters(struct grade_session *s, const json_t *entries, const json_t *listed)
-{
-	json_t *identities = submitted_identities(s, entries), *identity;
-	const char *who;
-	size_t lacking = 0, all = json_object_size(identities);
-	json_object_foreach(identities, who, identity)
-		lacking += is_unlisted(listed, identity_person(identity, 0));
-	json_decref(identities);
-	return !canvas_list_is_partial(lacking, all);
-}
-
 /* A lab's own row also has the student's uploads, which keep them in their team. */
 static void add_stored_rows(struct grade_session *s, json_t *rosters, const json_t *listed, bool of_named_labs)
 {
@@ -200,10 +190,10 @@ static void add_stored_rows(struct grade_session *s, json_t *rosters, const json
 }
 
 /* Canvas lists neither those who have left the course, nor those to whom the work was not assigned. */
-static void note_unlisted(struct grade_session *s, const json_t *entries, json_t *rosters)
+static void note_unlisted(struct grade_session *s, json_t *rosters)
 {
 	json_t *listed = canvas_ids(json_get(s->canvas_facts, "listed")), *row;
-	if (json_object_size(listed) && lacks_few_submitters(s, entries, listed)) {
+	if (json_object_size(listed)) {
 		add_stored_rows(s, rosters, listed, true);
 		add_stored_rows(s, rosters, listed, false);
 		for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++)
@@ -231,7 +221,7 @@ int grade_check_class_list(struct grade_session *s, struct err *e)
 	const json_t *rows = json_get(s->canvas_facts, "rows");
 	for (size_t i = 0; i < json_array_size(rows); i++)
 		json_object_update(json_array_get(s->in.roster, i), json_array_get(rows, i));
-	note_unlisted(s, entries, rosters);
+	note_unlisted(s, rosters);
 	json_decref(entries);
 	json_decref(rosters);
 	json_decref(local);

@@ -100,8 +100,8 @@ int grade_open_entries(const struct ledger *l, struct class *c, json_t *labs, co
 	for (size_t i = 0; i < c->n && rc == 0; i++) {
 		const char *who = c->one[i].work.who, *source = source_of(l, c, &c->one[i].work, words), *lab;
 		json_t *identity = json_get(c->identities, who), *value;
-		json_t *facts = json_pack("{s:O, s:o*, s:o*}", "identity", identity, "time", lateness_platform_time(identity),
-			"remembered", has_roster ? NULL : json_true());
+		json_t *facts = json_pack("{s:O, s:o*, s:b, s:o*}", "identity", identity,
+			"time", lateness_platform_time(identity), "checked", true, "remembered", has_roster ? NULL : json_true());
 		json_object_foreach(labs, lab, value)
 			rc = rc == 0 ? ledger_open_entry(l, who, lab, source, facts, e) : rc;
 		json_decref(facts);

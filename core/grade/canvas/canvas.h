@@ -73,6 +73,7 @@ void certificates_choose(CURL *);
  *     GET  ASSIGNMENT                            lib/api/v1/assignment.rb in Canvas's source
  *     GET  ASSIGNMENT/submissions, in pages      lib/api/v1/submission.rb, with attempts, user, group and comments
  *     GET  COURSE/groups, in pages               only for a group assignment
+ *     GET  COURSE/enrollments?user_id=self       whether the token's user is limited to some sections
  *
  * A token may be limited to some of these requests, so the settings and groups can be missing. All JSON that the
  * functions return is borrowed from the assignment. */
@@ -87,6 +88,7 @@ struct canvas_assignment {
 	json_t *by_file;     /* maps an attachment's ID to the submissions that have it in any attempt */
 	json_t *groups;      /* maps a Canvas ID to the student's current group; NULL if Canvas did not list them */
 	bool is_listed;      /* Canvas has listed the submissions */
+	bool sees_all;       /* the token sees every section, so a student whom Canvas does not show has left */
 	bool shows_nothing;  /* the server implements no reads, so it is not Canvas, and only takes scores */
 	const char *unread;  /* a sentence about the first thing that Canvas refused to show; or NULL */
 };
@@ -104,8 +106,6 @@ void canvas_assignment_done(struct canvas_assignment *);
 
 /* The students as a roster (roster.h); owned. A token may not be allowed to see all fields. */
 json_t *canvas_class_list(const struct canvas_assignment *);
-/* The list lacks so many of the submitters that the token probably sees only some sections. */
-bool canvas_list_is_partial(size_t lacking, size_t submitters);
 /* The best address of a person (identity.h). Its ID is "" if there is none. */
 struct canvas_address canvas_address_of(const json_t *person);
 const char *canvas_address_url(struct canvas *, struct canvas_address);
@@ -159,6 +159,8 @@ json_t *canvas_times_of(struct canvas_assignment *, const json_t *identity, cons
 int64_t canvas_class_due_s(const struct canvas_assignment *);
 /* The same for one student. */
 int64_t canvas_own_due_s(const json_t *submission);
+/* The student's own due date, if it is later than the class's; or "". */
+const char *canvas_extension(const struct canvas_assignment *, const json_t *submission);
 /* The student has no due date although the class has one, or a grader has set the status "extended". */
 bool canvas_is_never_due(const struct canvas_assignment *, const json_t *submission);
 

@@ -140,11 +140,6 @@ json_t *canvas_class_list(const struct canvas_assignment *a)
 	return list;
 }
 
-bool canvas_list_is_partial(size_t lacking, size_t submitters)
-{
-	return lacking > 2 && 4 * lacking > submitters;
-}
-
 /* Escaping leaves dots alone, and ".." would address the assignment itself. */
 struct canvas_address canvas_address_of(const json_t *person)
 {
@@ -352,6 +347,18 @@ int canvas_deducts_for_lateness(struct canvas_assignment *a)
 	return a->canvas.status == HTTP_NOT_FOUND ? 0 : deducts;
 }
 
+/* An assistant may be limited to some sections. An administrator has no enrollment, and sees all. */
+static bool sees_all_sections(struct canvas *c)
+{
+	json_t *own = json_array();
+	get_list(c, course_url(c, "enrollments?user_id=self"), own, &(struct err){ "" });
+	bool sees_all = !json_array_size(own) && (c->status == HTTP_OK || c->status == HTTP_NOT_FOUND);
+	for (size_t i = 0; i < json_array_size(own); i++)
+		sees_all |= json_is_false(json_get(json_array_get(own, i), "limit_privileges_to_course_section"));
+	json_decref(own);
+	return sees_all;
+}
+
 int canvas_assignment_read(struct canvas_assignment *a, const char *url, const char *token, struct err *e)
 {
 	struct canvas *c = &a->canvas;
@@ -374,6 +381,7 @@ int canvas_assignment_read(struct canvas_assignment *a, const char *url, const c
 		a->unread = NULL;
 	else if (!a->is_listed && canvas_has_groups(a))
 		note_unread(a, "the submissions");
+	a->sees_all = rc >= 0 && sees_all_sections(c);
 	return rc;
 }
 

@@ -34,11 +34,15 @@ int64_t canvas_own_due_s(const json_t *submission)
 }
 
 /* Every student has a due date of their own, which is the class's unless an override applies to them. */
+const char *canvas_extension(const struct canvas_assignment *a, const json_t *submission)
+{
+	return canvas_own_due_s(submission) > canvas_class_due_s(a) ? json_text(submission, "cached_due_date") : "";
+}
+
 static void add_extension(const struct canvas_assignment *a, json_t *times, const json_t *submission)
 {
-	int64_t due_s = canvas_own_due_s(submission);
-	if (due_s > canvas_class_due_s(a) && due_s > minute_of(times, "due"))
-		json_object_set(times, "due", json_get(submission, "cached_due_date"));
+	if (canvas_own_due_s(submission) > minute_of(times, "due"))
+		person_set(times, "due", canvas_extension(a, submission));
 }
 
 /* An override can remove the due date. */

@@ -153,6 +153,7 @@ static void add_from_gradescope(const struct reader *r, const struct layout *l, 
 	json_t *people = json_get(metadata, "people"), *identity = add_file(r, submitters_name(r, people, entry), path, "");
 	json_object_set(identity, "people", people);
 	json_object_set(identity, "history", json_get(metadata, "history"));
+	json_object_set(identity, "dates", json_get(metadata, "dates"));
 	if (!l->in_unknown_folder)
 		json_object_set(identity, "submitted", json_get(metadata, "submitted"));
 }
@@ -205,6 +206,9 @@ static int add_autograder_submission(const struct reader *r, const char *path, s
 	if (identity && json_array_size(users))
 		json_object_set(identity, "people", users);
 	json_object_set(identity, "submitted", json_get(metadata, "created_at"));
+	json_t *dates = metadata ? gradescope_dates(metadata) : NULL;
+	json_object_del(dates, "class_due"); /* an autograder cannot ask, so the later date counts */
+	json_object_set_new(identity, "dates", dates);
 	json_decref(metadata);
 	return identity ? 0 : -1;
 }

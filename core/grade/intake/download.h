@@ -34,6 +34,8 @@ bool loose_file_has_time(const char *name);
 /* Maps each folder of the export to {"people": [...], "submitted": its time, "history": [...]} (identity.h); owned.
  * NULL and an error. */
 json_t *gradescope_metadata_read(const char *path, struct err *);
+/* The dates (lateness.h) in an autograder's submission_metadata.json; owned. */
+json_t *gradescope_dates(const json_t *metadata);
 
 /* --- attempts.c: notices a download that has an entry for each attempt or file, not for each student.
  *

@@ -9,6 +9,7 @@
 #include "install_advice.h"
 #include "shared_library.h"
 #include "platform.h"
+#include "timestamp.h"
 
 enum { METADATA_BYTES = 1 << 30 }; /* it has the autograder's output for every attempt */
 
@@ -89,6 +90,34 @@ static json_t *read_history(struct reader *r, const yaml_node_t *entry)
 	return history;
 }
 
+/* A team has the latest dates of its members. */
+json_t *gradescope_dates(const json_t *metadata)
+{
+	static const char *const keys[][2] = { { "due_date", "due" }, { "late_due_date", "cutoff" } };
+	const json_t *common = json_get(metadata, "assignment"), *user;
+	json_t *dates = json_pack("{s:s, s:s}", "due", json_text(common, "due_date"),
+		"class_due", json_text(common, "due_date"));
+	for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
+		const json_t *latest = common;
+		for (size_t i = 0; (user = json_array_get(json_get(metadata, "users"), i)); i++)
+			if (timestamp_seconds(json_get(user, "assignment"), keys[k][0]) > timestamp_seconds(latest, keys[k][0]))
+				latest = json_get(user, "assignment");
+		if (latest != common)
+			person_set(dates, keys[k][1], json_text(latest, keys[k][0]));
+	}
+	return dates;
+}
+
+/* The export has no due dates of its own, so the autograder leaves them in its results (run_autograder). */
+static json_t *read_dates(struct reader *r, const yaml_node_t *entry)
+{
+	const yaml_node_t *data = member(r, member(r, entry, "results"), "extra_data");
+	json_t *metadata = json_loads(text_of(member(r, data, "dlab_dates")), 0, NULL);
+	json_t *dates = metadata ? gradescope_dates(metadata) : NULL;
+	json_decref(metadata);
+	return dates;
+}
+
 static int read_submissions(struct reader *r, json_t *all, struct err *e)
 {
 	const yaml_node_t *root = r->yaml_document_get_root_node(&r->document);
@@ -101,8 +130,8 @@ static int read_submissions(struct reader *r, json_t *all, struct err *e)
 			return err_set(e, "line %zu: \"%s\" has no list of submitters", key->start_mark.line + 1, text_of(key));
 		if (json_get(all, text_of(key)))
 			return err_set(e, "line %zu: \"%s\" is listed twice", key->start_mark.line + 1, text_of(key));
-		json_t *submission = json_pack("{s:o, s:o*}", "people", read_people(r, submitters),
-			"history", read_history(r, entry));
+		json_t *submission = json_pack("{s:o, s:o*, s:o*}", "people", read_people(r, submitters),
+			"history", read_history(r, entry), "dates", read_dates(r, entry));
 		set_field(submission, "submitted", member(r, entry, "created_at"));
 		json_object_set_new(all, text_of(key), submission);
 	}

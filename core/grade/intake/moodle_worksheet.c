@@ -1,10 +1,10 @@
 #include "moodle_worksheet.h"
 
-#include <ctype.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <strings.h>
 
+#include "file_list.h"
 #include "identity.h"
 #include "person_name.h"
 #include "timestamp.h"
@@ -120,12 +120,25 @@ static const char *find_extension(const char *status, bool has_work)
 	return strchr(status, ':') && (has_work || !is_overdue_notice(status)) ? status : "";
 }
 
-/* However a site words it, the status of late work has a duration or a date. Other words are known only in English. */
-static bool is_status(const char *text, const char *submitted)
+/* The seconds in "Submitted for grading - 2 days 3 hours late"; 0 without a delay, and -1 if a unit is unknown. */
+static int64_t find_delay(const char *status)
 {
-	if (!strstr(submitted, "day, "))
-		return !ispunct((unsigned char)*text);
-	return strcasestr(text, "submitted") || after_prefix(text, drafts) || fnmatch("* - *[0-9]*", text, 0) == 0;
+	static const struct { int seconds; const char *words; } units[] = {
+		{ 365 * 86400, "year years" }, { 86400, "day days Tag Tage jour jours día días giorno giorni dia dias dag dagen" },
+		{ 3600, "hour hours Stunde Stunden heure heures hora horas ora ore uur uren" },
+		{ 60, "min mins Minute Minuten minuto minutos minuti" },
+		{ 1, "s sec secs Sekunde Sekunden segundo segundos secondo secondi" } };
+	int64_t late_s = 0;
+	char count[5], word[16];
+	for (int n; (status = strpbrk(status, "0123456789")); status += n) {
+		size_t i = sscanf(status, "%4[0-9] %15[^ .]%n", count, word, &n) == 2 ? 0 : ARRAY_LEN(units);
+		while (i < ARRAY_LEN(units) && !word_in(word, units[i].words))
+			i++;
+		if (i == ARRAY_LEN(units))
+			return -1;
+		late_s += strtoll(count, NULL, 10) * units[i].seconds;
+	}
+	return late_s;
 }
 
 /* Current releases end the list with empty items. */
@@ -136,8 +149,8 @@ static void read_status(json_t *person)
 		status[n - 1] = '\0';
 	person_set(person, "draft", after_prefix(status, drafts) ? "yes" : "");
 	person_set(person, "extension", find_extension(status, json_get(person, "submitted")));
-	if (*status && !json_get(person, "extension") && !is_status(status, person_get(person, "submitted")))
-		json_object_set_new(person, UNREADABLE_DUE, json_sprintf("the status \"%s\" is unknown", status));
+	if (*status && !json_get(person, "extension") && json_get(person, "submitted") && find_delay(status) >= 0)
+		json_object_set_new(person, MOODLE_DELAY, json_integer(find_delay(status)));
 	json_object_del(person, "status");
 	free(status);
 }
@@ -154,6 +167,7 @@ static void read_times(json_t *person, unsigned orders)
 		json_t *why = json_sprintf("the %s %s", times[i].description, e.text); /* NULL if cut inside a character */
 		json_object_set_new(person, times[i].if_unreadable, why ? why : json_string(times[i].description));
 		json_object_del(person, times[i].field);
+		json_object_del(person, MOODLE_DELAY);
 	}
 	/* This time goes back to Moodle, whose upload understands only English and ISO 8601. */
 	const char *modified = person_get(person, "modified");
@@ -161,32 +175,14 @@ static void read_times(json_t *person, unsigned orders)
 		json_object_set_new(person, "modified", timestamp_to_iso(modified, orders, &e));
 }
 
-/* A row without a cut-off date has none, or an override that leaves it unchanged. */
-static int64_t cutoff_of(const json_t *person)
+/* Moodle does not say which date is the class's. Overrides usually give more time, so it is the earliest; or NULL. */
+static const json_t *earliest_row(const json_t *people, const char *field)
 {
-	struct timestamp t;
-	return timestamp_parse(person_get(person, "cutoff"), &t) ? t.seconds : INT64_MAX;
-}
-
-/* The class's cutoff is the course's to set, so only exceptions to the most common one are kept. */
-static void keep_later_cutoffs(json_t *people)
-{
-	json_t *counts = json_object(), *person;
-	int64_t common = INT64_MAX, most = 0;
-	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
-		if (json_get(person, UNREADABLE_DUE) && !json_get(person, "cutoff"))
-			continue;
-		int64_t count = json_get_int(counts, person_get(person, "cutoff"), 0) + 1;
-		json_object_set_new(counts, person_get(person, "cutoff"), json_integer(count));
-		if (count > most || (count == most && cutoff_of(person) < common)) {
-			most = count;
-			common = cutoff_of(person);
-		}
-	}
+	const json_t *first = NULL, *person;
 	for (size_t i = 0; (person = json_array_get(people, i)); i++)
-		if (cutoff_of(person) <= common)
-			json_object_del(person, "cutoff");
-	json_decref(counts);
+		if (json_get(person, field) && (!first || timestamp_seconds(person, field) < timestamp_seconds(first, field)))
+			first = person;
+	return first;
 }
 
 void moodle_worksheet_interpret(json_t *people)
@@ -200,5 +196,11 @@ void moodle_worksheet_interpret(json_t *people)
 	}
 	for (size_t i = 0; (person = json_array_get(people, i)); i++)
 		read_times(person, orders);
-	keep_later_cutoffs(people);
+	const char *class_due = person_get(earliest_row(people, "due"), "due");
+	int64_t class_cutoff_s = timestamp_seconds(earliest_row(people, "cutoff"), "cutoff");
+	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
+		person_set(person, "class_due", class_due);
+		if (timestamp_seconds(person, "cutoff") <= class_cutoff_s) /* the class's cutoff is the course's to set */
+			json_object_del(person, "cutoff");
+	}
 }

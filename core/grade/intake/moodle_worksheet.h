@@ -5,7 +5,8 @@
  *     submitted    the last change to the submission
  *     extension    from the status
  *     due          every row has it once the assignment has an override for anyone
- *     cutoff       only if it is later than that of most students
+ *     class_due    the earliest of those
+ *     cutoff       only if it is later than the earliest one
  *     grade        the one that Moodle already has, as written
  *     draft        "yes" if the work was uploaded, but not submitted for grading
  *
@@ -18,6 +19,8 @@
 /* These fields say why the time of submission, or one of the other dates, could not be read. */
 #define UNREADABLE_TIME "unreadable_time"
 #define UNREADABLE_DUE "unreadable_due"
+/* An integer: the seconds by which the status calls the work late, or 0. Only for work without an extension. */
+#define MOODLE_DELAY "late_s"
 
 /* The field of a person that a heading in one of the other languages stands for, or NULL. */
 const char *moodle_translated_field(const char *heading);

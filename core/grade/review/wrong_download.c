@@ -7,8 +7,6 @@
 #include "identity.h"
 #include "platform.h"
 
-enum { NEAR_S = 3 * DAY_S, FAR_S = 7 * DAY_S, TIMES_MIN = 3 };
-
 static const json_t *identity_of(const json_t *entry)
 {
 	return json_get(json_get(entry, "facts"), "identity");
@@ -116,21 +114,6 @@ static const char *doubt_from_history(struct semester *t, const char *lab, struc
 		"%s has a later upload, which it would replace", n.older, n.n, lab);
 }
 
-static const char *doubt_from_times(struct semester *t, size_t lab, const struct assignment *other)
-{
-	size_t n = 0, fitting = 0;
-	for (const struct attempt *a = t->attempt; other->due.at_s && a < t->attempt + t->attempts_n; a++) {
-		if (!a->current || a->lab != lab || a->submitted.kind != TIME_EXACT)
-			continue;
-		n++;
-		fitting += llabs(a->submitted.value - other->due.at_s) < NEAR_S &&
-			llabs(a->submitted.value - t->lab[lab].assignment->due.at_s) > FAR_S;
-	}
-	return fitting < TIMES_MIN || 2 * fitting <= n ? NULL : arena_printf(&t->arena, "this looks like the download for "
-		"%s, not %s: %zu of its %zu submissions were made around the due date of %s", other->name,
-		t->lab[lab].name, fitting, n, other->name);
-}
-
 static bool mentions(const char *name, const char *word)
 {
 	for (const char *at = name; (at = strcasestr(at, word)); at++)
@@ -175,7 +158,7 @@ const char *wrong_download_doubt(struct semester *t, const char *name)
 		doubt = doubt_from_history(t, t->lab[lab].name, n);
 		for (size_t i = 0; t->course && !accepted_before && i < t->course->n && !doubt; i++) {
 			const struct assignment *other = &t->course->assignments[i];
-			if (!json_get(t->named, other->name) && !(doubt = doubt_from_times(t, lab, other)))
+			if (!json_get(t->named, other->name))
 				doubt = doubt_from_name(t, name, other);
 		}
 	}

@@ -121,6 +121,16 @@ static bool is_outdated(struct semester *t, const struct student *s, const struc
 	return false;
 }
 
+/* Later work without a time or a known author that is named like this attempt, such as ben_fixed.zip; or NULL. */
+static const char *find_stray_work(const struct semester *t, const struct attempt *a)
+{
+	for (const struct attempt *next = a + 1; !a->current && next < t->attempt + t->attempts_n; next++)
+		if (json_get(json_array_get(next->people, 0), next->current ? "folder" : "unmatched") && next->lab == a->lab &&
+		    !next->given && strcmp(next->who, a->who) != 0 && strcasestr(next->who, a->who))
+			return next->who;
+	return NULL;
+}
+
 /* A team's name stands for each member's copy of the work, even one that has a time of its own. */
 static int take_team_row(struct semester *t, struct attempt *first, const json_t *members, json_t *row, json_t *taken,
 	struct err *e)
@@ -179,6 +189,9 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 		else if (a && is_outdated(t, s, a, row, are_new))
 			warning_add(t->warnings, "%s: --times repeats the time of an earlier attempt of %s, so the latest attempt "
 				"keeps its own", t->lab[lab].name, semester_student_label(t, s));
+		else if (a && !json_equal(a->given, semester_own(t, record_of(row))) && find_stray_work(t, a))
+			warning_add(t->warnings, "%s: --times has a row for \"%s\" that could be for \"%s\", so it was not used. "
+				"Write the submission's name, or use --join first", t->lab[lab].name, name, find_stray_work(t, a));
 		else if (a)
 			rc = take_team_row(t, a, json_get(found, name), row, taken, e);
 		else

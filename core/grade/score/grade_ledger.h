@@ -13,6 +13,7 @@
  *     given         the instructor's: {"source": TEXT} with "submitted": TEXT or "days": N; {} if withdrawn.
  *                   Canvas's days come with the exact "seconds", unless a release up to 0.7.0 stored them
  *     due           Canvas's extension, as a time; "" if it was withdrawn. Each attempt of the student has it
+ *     checked       dlab asks about a missing time. Up to 0.12.0, a lab's first download of folders was on time
  *     remembered    the roster came from an earlier run, so it may not describe these files */
 #ifndef DLAB_GRADE_LEDGER_H
 #define DLAB_GRADE_LEDGER_H

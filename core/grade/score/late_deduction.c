@@ -147,33 +147,28 @@ static void count_from_time(struct calculation *c, const struct submission_time 
 	deduct(c, days, t->value);
 }
 
-/* A day that contains the cutoff counts as before it. */
-static void count_from_days(struct calculation *c, const struct submission_time *t)
+/* Whole days stay whole when the clocks change. A number of days does not say how much of the last one has passed, so
+ * it gets no grace, and a day that contains the cutoff counts as before it. */
+static void count_from_delay(struct calculation *c, const struct submission_time *t)
 {
-	if (t->value == 0) {
-		buf_printf(&c->text, " On time, according to %s.", t->source);
+	bool is_exact = t->kind == TIME_SECONDS_LATE;
+	int64_t late_s = is_exact ? t->value : t->value * DAY_S, rest_s = late_s % DAY_S;
+	int64_t days = (late_s + DAY_S - 1) / DAY_S;
+	buf_char(&c->text, ' ');
+	if (!late_s) {
+		buf_printf(&c->text, "On time, according to %s.", t->source);
 		return;
 	}
-	buf_printf(&c->text, " %lld day%s late, according to %s.", (long long)t->value, plural(t->value), t->source);
-	c->past_cutoff = c->policy->cutoff_s >= 0 && (t->value - 1) * DAY_S >= c->policy->cutoff_s;
-	deduct(c, t->value, last_second_after(c, t->value * DAY_S));
-}
-
-/* Whole days stay whole when the clocks change. */
-static void count_from_seconds(struct calculation *c, const struct submission_time *t)
-{
-	int64_t days = (t->value + DAY_S - 1) / DAY_S, rest_s = t->value % DAY_S;
-	buf_char(&c->text, ' ');
 	if (rest_s)
-		print_interval(&c->text, t->value);
+		print_interval(&c->text, late_s);
 	else
 		buf_printf(&c->text, "%lld day%s", (long long)days, plural(days));
 	buf_printf(&c->text, " late, according to %s", t->source);
-	if (apply_grace(c, t->value))
+	if (is_exact && apply_grace(c, late_s))
 		return;
 	buf_char(&c->text, '.');
-	c->past_cutoff = c->policy->cutoff_s >= 0 && t->value > c->policy->cutoff_s;
-	deduct(c, days, last_second_after(c, t->value - rest_s) + rest_s);
+	c->past_cutoff = c->policy->cutoff_s >= 0 && late_s - (is_exact ? 1 : DAY_S) >= c->policy->cutoff_s;
+	deduct(c, days, last_second_after(c, late_s - rest_s) + rest_s);
 }
 
 static void explain_unknown(struct calculation *c, const struct submission_time *t)
@@ -201,18 +196,17 @@ json_t *late_deduction(const struct course *course, const struct assignment *a, 
 		buf_str(&c.summary, "lateness waived");
 	} else if (t->kind == TIME_EXACT)
 		count_from_time(&c, t);
-	else if (t->kind == TIME_DAYS_LATE)
-		count_from_days(&c, t);
-	else if (t->kind == TIME_SECONDS_LATE)
-		count_from_seconds(&c, t);
+	else if (t->kind == TIME_DAYS_LATE || t->kind == TIME_SECONDS_LATE)
+		count_from_delay(&c, t);
 	else
 		explain_unknown(&c, t);
 	if (c.slip_days && course->audience != COURSE_ORIGINAL)
 		buf_str(&c.text, " This assumes that no other assignment has used slip days, so the final score may be lower.");
 	if (extension)
 		buf_printf(&c.summary, "%sextension until %s", c.summary.n ? "; " : "", extension->text);
-	json_t *entry = json_pack("{s:f, s:s, s:s, s:I, s:b}", "kept", c.kept, "summary", buf_cstr(&c.summary),
-		"calculation", buf_cstr(&c.text), "slip_days", (json_int_t)c.slip_days, "past_cutoff", c.past_cutoff);
+	json_t *entry = json_pack("{s:f, s:s, s:s, s:I, s:b, s:I}", "kept", c.kept, "summary", buf_cstr(&c.summary),
+		"calculation", buf_cstr(&c.text), "slip_days", (json_int_t)c.slip_days, "past_cutoff", c.past_cutoff,
+		"extended_s", (json_int_t)(extension ? extension->last_s : 0));
 	buf_done(&c.text);
 	buf_done(&c.summary);
 	return entry;

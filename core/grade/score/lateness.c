@@ -1,12 +1,15 @@
 #include "lateness.h"
 
 #include <math.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "adjustments.h"
 #include "identity.h"
+#include "moodle_worksheet.h"
 #include "roster.h"
 #include "rubric.h"
+#include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_scores.h"
 #include "semester_teams.h"
@@ -29,13 +32,24 @@ static int64_t instant_in_zone(int64_t clock_s, const char *zone)
 	return clock_s - (course_time_at(clock_s - before, zone).offset_s == before ? before : after);
 }
 
-/* 0 if there is no text, and also, with a warning, if it cannot be used. */
-static int64_t read_instant(struct semester *t, const char *text, const char *source, const char *who)
+int64_t lateness_worksheet_time(const struct semester *t, const json_t *row, const char *field)
+{
+	struct timestamp time;
+	if (!timestamp_parse(person_get(row, field), &time))
+		return 0;
+	return time.has_zone || !t->course || !t->course->zone ? time.seconds :
+		instant_in_zone(time.seconds, t->course->zone);
+}
+
+/* 0 if the record lacks the field, and also, with a warning, if it cannot be used. */
+static int64_t read_instant(struct semester *t, const json_t *record, const char *field, const char *source,
+	const char *who)
 {
 	struct timestamp parsed;
-	bool readable = *text && timestamp_parse(text, &parsed);
+	const char *text = json_text(record, field);
+	bool readable = timestamp_parse(text, &parsed);
 	if (readable && (parsed.has_zone || t->course->zone))
-		return parsed.has_zone ? parsed.seconds : instant_in_zone(parsed.seconds, t->course->zone);
+		return lateness_worksheet_time(t, record, field);
 	if (*text)
 		warning_add(t->warnings, "cannot use %s's time \"%s\" of \"%s\": %s", source, text, who,
 			readable ? "the course has no `timezone:`" : "it is not a date and time");
@@ -52,7 +66,7 @@ static struct submission_time time_of(struct semester *t, const struct attempt *
 		return (struct submission_time){ TIME_DAYS_LATE, json_get_int(record, "days", 0), source };
 	if (late)
 		return (struct submission_time){ .kind = json_is_true(late) ? TIME_CANVAS_LATE : TIME_CANVAS_ON_TIME };
-	int64_t at_s = read_instant(t, json_get_string(record, "submitted", ""), source, a->who);
+	int64_t at_s = read_instant(t, record, "submitted", source, a->who);
 	return (struct submission_time){ at_s ? TIME_EXACT : TIME_UNKNOWN, at_s, source };
 }
 
@@ -90,64 +104,99 @@ static int extend_by_course(struct semester *t, size_t lab, struct err *e)
 			lateness_check_name(t, lab, found, x->who, arena_printf(&t->arena, "%s:%d", t->course->path, x->line));
 		for (size_t k = 0; (s = semester_found_student(t, json_get(found, x->who), k)); k++)
 			if (x->due.last_s > s->lab[lab].extension.last_s)
-				s->lab[lab].extension = x->due;
+				s->lab[lab].extension = s->lab[lab].course_extension = x->due;
 	}
 	return found ? 0 : -1;
 }
 
-/* Moodle's times last for their whole minute, like a course's. */
-static void extend_by_worksheet(struct semester *t, size_t lab, struct student *s)
+/* --- the platform's dates --- */
+
+/* A platform's date lasts for its whole minute, like a course's. Returns whether it is later than `due`. */
+static bool extend(struct semester *t, struct course_time *due, int64_t at_s)
 {
-	static const char *const fields[][2] = { { "extension", "an extension until" }, { "due", "the due date" } };
+	at_s -= at_s % MINUTE_S;
+	if (at_s <= due->last_s)
+		return false;
+	*due = course_time_at(at_s, t->course->zone);
+	due->last_s = at_s + MINUTE_S - 1;
+	return true;
+}
+
+/* Moodle gives a delay in its two largest units, so one of a day or more has lost its minutes. */
+static struct platform_due due_from_delay(int64_t submitted_s, int64_t late_s)
+{
+	int64_t due_s = submitted_s - late_s + late_s % MINUTE_S;
+	return (struct platform_due){ TIME_MOODLE, "", due_s - (late_s < DAY_S ? 0 : HOUR_S - MINUTE_S),
+		late_s ? due_s : INT64_MAX };
+}
+
+/* `dates` is a record as lateness.h describes it. */
+static void take_dates(struct semester *t, size_t lab, struct student *s, const json_t *dates, const char *source)
+{
 	struct student_lab *in = &s->lab[lab];
 	const char *who = person_label(s->person);
-	for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
-		int64_t at_s = read_instant(t, person_get(in->roster_row, fields[i][0]), TIME_MOODLE, who);
-		if (at_s <= t->lab[lab].assignment->due.last_s || at_s <= in->extension.last_s)
-			continue;
-		in->extension = course_time_at(at_s, t->course->zone);
-		in->extension.last_s = at_s + MINUTE_S - 1;
-		if (t->lab[lab].named && in->attempts_n)
-			warning_add(t->warnings, NOTICE "%s: Moodle gives %s %s %s, which replaces the course's date",
-				t->lab[lab].name, semester_student_label(t, s), fields[i][1], in->extension.text);
-	}
-	int64_t cutoff_s = read_instant(t, person_get(in->roster_row, "cutoff"), TIME_MOODLE, who);
-	in->accepted_until_s = cutoff_s ? cutoff_s + MINUTE_S - 1 : 0;
+	int64_t own_s = read_instant(t, dates, "due", source, who), class_s = lateness_worksheet_time(t, dates, "class_due");
+	int64_t extended_s = read_instant(t, dates, "extension", source, who);
+	int64_t cutoff_s = read_instant(t, dates, "cutoff", source, who);
+	int64_t course_s = t->lab[lab].assignment->due.last_s;
+	if (own_s > class_s && own_s > course_s && own_s > extended_s)
+		extended_s = own_s;
+	if (extended_s > course_s && extend(t, &in->extension, extended_s) && t->lab[lab].named && in->attempts_n)
+		warning_add(t->warnings, NOTICE "%s: %s gives %s until %s, which replaces the course's date",
+			t->lab[lab].name, source, semester_student_label(t, s), in->extension.text);
+	if (cutoff_s)
+		in->accepted_until_s = cutoff_s + MINUTE_S - 1;
+	if (own_s && !extended_s)
+		in->platform_due = (struct platform_due){ source, json_text(dates, "due"), own_s, own_s };
+	else if (!own_s && json_get(dates, MOODLE_DELAY) && t->course->zone)
+		in->platform_due = due_from_delay(lateness_worksheet_time(t, dates, "submitted"),
+			json_get_int(dates, MOODLE_DELAY, 0));
+}
+
+/* Each delay in Moodle's worksheet narrows down the class's date. Rows of an older worksheet may contradict the rest. */
+static void narrow_class_date(struct semester *t, size_t lab)
+{
+	struct platform_due all = { TIME_MOODLE, "", 0, INT64_MAX };
+	for (int pass = 0; pass < 2; pass++)
+		for (struct student *s = t->student; s < t->student + t->students_n; s++) {
+			struct platform_due *own = &s->lab[lab].platform_due;
+			if (!own->source || *own->text || own->earliest_s > all.latest_s || own->latest_s < all.earliest_s)
+				continue;
+			all.earliest_s = MAX(all.earliest_s, own->earliest_s);
+			all.latest_s = MIN(all.latest_s, own->latest_s);
+			*own = all;
+		}
 }
 
 const char *lateness_canvas_due(const struct student_lab *s)
 {
-	for (size_t i = s->attempts_n; i-- > 0;)
-		for (size_t k = json_array_size(s->attempt[i]->entries); k-- > 0;) {
-			const json_t *due = json_get(json_get(json_array_get(s->attempt[i]->entries, k), "facts"), "due");
-			if (json_is_string(due))
-				return json_string_value(due);
-		}
-	return "";
+	const char *due = "";
+	const json_t *entry;
+	for (size_t i = 0; i < s->attempts_n; i++)
+		for (size_t k = 0; (entry = json_array_get(s->attempt[i]->entries, k)); k++)
+			due = json_get_string(json_get(entry, "facts"), "due", due);
+	return due;
 }
 
-/* Canvas's due dates also last for their whole minute. Sets the extension of the terms, if this one is later. */
-static void extend_by_canvas(struct semester *t, const struct assignment *a, const char *due, struct late_terms *terms)
+static void take_platform_dates(struct semester *t, size_t lab)
 {
-	struct timestamp time;
-	if (!a || !*due || !timestamp_parse(due, &time))
-		return;
-	int64_t at_s = time.seconds - time.seconds % MINUTE_S;
-	if (at_s <= a->due.last_s || (terms->extension && at_s <= terms->extension->last_s))
-		return;
-	struct course_time *extension = arena_alloc(&t->arena, sizeof *extension);
-	*extension = course_time_at(at_s + MINUTE_S - 1, t->course->zone);
-	terms->extension = extension;
+	for (struct student *s = t->student; s < t->student + t->students_n; s++) {
+		const struct student_lab *in = &s->lab[lab];
+		take_dates(t, lab, s, in->roster_row, json_get(in->roster_row, "moodle_id") ? TIME_MOODLE : TIME_CANVAS);
+		take_dates(t, lab, s, semester_own(t, json_pack("{s:s}", "extension", lateness_canvas_due(in))), TIME_CANVAS);
+		if (in->attempts_n)
+			take_dates(t, lab, s, json_get(attempt_latest(in)->identity, "dates"), TIME_GRADESCOPE);
+	}
+	narrow_class_date(t, lab);
 }
 
 struct course_time lateness_own_due(struct semester *t, size_t lab, const struct student_lab *s)
 {
-	const struct assignment *a = t->lab[lab].assignment;
 	if (*person_get(s->roster_row, ROSTER_CANVAS_NEVER_DUE))
 		return (struct course_time){ .at_s = INT64_MAX / 2, .last_s = INT64_MAX / 2, .text = "Canvas sets a date" };
-	struct late_terms terms = { .extension = s->extension.at_s ? &s->extension : NULL };
-	extend_by_canvas(t, a, person_get(s->roster_row, ROSTER_CANVAS_DUE), &terms);
-	return terms.extension ? *terms.extension : a->due;
+	struct course_time due = s->extension.at_s ? s->extension : t->lab[lab].assignment->due;
+	extend(t, &due, MAX(s->platform_due.earliest_s, timestamp_seconds(s->roster_row, ROSTER_CANVAS_DUE)));
+	return due;
 }
 
 /* --- without a course --- */
@@ -177,8 +226,8 @@ int lateness_resolve(struct semester *t, struct err *e)
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		if ((t->course ? extend_by_course : take_rubric_days)(t, lab, e) != 0)
 			return -1;
-		for (size_t i = 0; t->course && t->lab[lab].assignment->due.at_s && i < t->students_n; i++)
-			extend_by_worksheet(t, lab, &t->student[i]);
+		if (t->course && t->lab[lab].assignment->due.at_s)
+			take_platform_dates(t, lab);
 	}
 	for (struct attempt *a = t->attempt; t->course && a < t->attempt + t->attempts_n; a++)
 		if (t->lab[a->lab].assignment->due.at_s)
@@ -194,31 +243,32 @@ static bool slip_days_are_wasted(const struct student_lab *s, const struct attem
 		(earned_nothing || json_number_value(json_get(late, "kept")) == 0 || adjustment_of(s, "score"));
 }
 
-/* A team has the latest extension of its members, but each spends their own slip days. `canvas_due`, unless NULL,
- * replaces the extensions that were read from Canvas. */
-static json_t *lateness_with(struct semester *t, const struct student_lab *s, const struct attempt *a,
-	const char *canvas_due)
+/* A team has the latest extension of its members, but each spends their own slip days. `canvas_s`, unless negative,
+ * replaces the extensions that were read from a platform. */
+static json_t *lateness_with(struct semester *t, const struct student_lab *s, const struct attempt *a, int64_t canvas_s)
 {
 	const struct semester_lab *lab = &t->lab[a->lab];
 	struct late_terms terms = { .slip_days = s->slip_days,
 		.waiver = json_get_string(adjustment_of(s, "waiver"), "reason", NULL) };
+	struct course_time extension = { 0 };
 	const struct student *teammate;
 	double days = 0;
 	for (size_t i = 0; (teammate = attempt_teammate(t, a, i)); i++) {
 		const struct student_lab *member = &teammate->lab[a->lab];
-		if (member->extension.last_s > (terms.extension ? terms.extension->last_s : 0))
-			terms.extension = &member->extension;
-		extend_by_canvas(t, lab->assignment, canvas_due ? canvas_due : lateness_canvas_due(member), &terms);
-		if (member->accepted_until_s > terms.accepted_until_s)
-			terms.accepted_until_s = member->accepted_until_s;
+		const struct course_time *own = canvas_s < 0 ? &member->extension : &member->course_extension;
+		if (own->last_s > extension.last_s)
+			extension = *own;
+		terms.accepted_until_s = MAX(terms.accepted_until_s, member->accepted_until_s);
 		days = fmax(days, member->late_days);
 	}
 	if (t->course && lab->assignment->due.at_s) {
+		if (canvas_s > lab->assignment->due.last_s)
+			extend(t, &extension, canvas_s);
+		terms.extension = extension.at_s ? &extension : NULL;
 		json_t *late = semester_own(t, late_deduction(t->course, lab->assignment, &terms, &a->submitted));
-		if (!slip_days_are_wasted(s, a, late))
-			return late;
 		terms.slip_days = 0;
-		return semester_own(t, late_deduction(t->course, lab->assignment, &terms, &a->submitted));
+		return !slip_days_are_wasted(s, a, late) ? late :
+			semester_own(t, late_deduction(t->course, lab->assignment, &terms, &a->submitted));
 	}
 	double kept = terms.waiver ? 1 : rubric_late_share(lab->rubric, days);
 	return days == 0 ? NULL : semester_own(t, json_pack("{s:f, s:f, s:o}", "kept", kept, "days", days, "summary",
@@ -227,7 +277,7 @@ static json_t *lateness_with(struct semester *t, const struct student_lab *s, co
 
 json_t *lateness_of(struct semester *t, const struct student_lab *s, const struct attempt *a)
 {
-	return lateness_with(t, s, a, NULL);
+	return lateness_with(t, s, a, -1);
 }
 
 json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, struct attempt a, json_t *times)
@@ -237,7 +287,7 @@ json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, stru
 		a.given = times;
 		a.submitted = time_of(t, &a);
 	}
-	return lateness_with(t, s, &a, json_get_string(times, "due", ""));
+	return lateness_with(t, s, &a, timestamp_seconds(times, "due"));
 }
 
 json_t *lateness_at(struct semester *t, const struct student_lab *s, int64_t at_s)
@@ -263,10 +313,8 @@ bool lateness_is_forgiven(const struct semester *t, const struct student_lab *s,
 		return false;
 	if (adjustment_of(s, "waiver") || !s->late || !t->course)
 		return adjustment_of(s, "waiver") || s->has_late_days;
-	const struct student *teammate;
-	for (size_t i = 0; (teammate = attempt_teammate(t, a, i)); i++)
-		if (teammate->lab[a->lab].extension.last_s - MINUTE_S >= due_s)
-			return true;
+	if (json_get_int(s->late, "extended_s", 0) - MINUTE_S >= due_s)
+		return true;
 	const struct late_policy *p = &t->lab[a->lab].assignment->late;
 	bool has_time = a->submitted.kind != TIME_UNKNOWN && a->submitted.source;
 	bool has_penalty = p->percent_per_day > 0 || p->percent_per_hour > 0;
@@ -275,68 +323,60 @@ bool lateness_is_forgiven(const struct semester *t, const struct student_lab *s,
 	return p->free_days || (p->grace_s && late_s && late_s < p->grace_s + MINUTE_S);
 }
 
-bool lateness_misses_earlier_date(struct semester *t, const struct student_lab *s, int64_t due_s)
+bool lateness_would_change(struct semester *t, const struct student_lab *s, const struct attempt *a, const json_t *late)
 {
-	const struct assignment *a = t->lab[s->counted->lab].assignment;
-	const struct submission_time *time = &s->counted->submitted;
-	if (!due_s || due_s + MINUTE_S > a->due.last_s || s->extension.at_s || adjustment_of(s, "waiver"))
+	const json_t *ours = lateness_of(t, s, a);
+	if (*a->problem || (!t->lab[a->lab].assignment->best_attempt && attempt_is_later(s->counted, a)))
 		return false;
-	return late_policy_deducts(&a->late) && time->kind == TIME_EXACT &&
-		time->value >= due_s + MINUTE_S + a->late.grace_s;
+	return late_share(late) != late_share(ours) ||
+		json_get_int(late, "slip_days", 0) != json_get_int(ours, "slip_days", 0);
 }
 
-int64_t lateness_worksheet_time(const struct semester *t, const json_t *row, const char *field)
+/* Moving the due date has the effect of moving the attempts the other way. The nearest date of a range decides. */
+int64_t lateness_date_difference(struct semester *t, const struct student_lab *s, const struct platform_due *due)
 {
-	struct timestamp time;
-	if (!timestamp_parse(person_get(row, field), &time))
+	int64_t ours_s = t->lab[s->counted->lab].assignment->due.at_s / MINUTE_S * MINUTE_S;
+	int64_t later_s = MIN(MAX(ours_s, due->earliest_s), due->latest_s) / MINUTE_S * MINUTE_S - ours_s;
+	if (!due->earliest_s || (later_s < 0 && json_get_int(s->late, "extended_s", 0)))
 		return 0;
-	return time.has_zone || !t->course || !t->course->zone ? time.seconds :
-		instant_in_zone(time.seconds, t->course->zone);
-}
-
-struct sources {
-	size_t unknown, from_moodle, given;
-	size_t canvas_late, canvas_on_time; /* the latter only in this run's download */
-};
-
-static void count_source(const struct attempt *a, struct sources *n)
-{
-	const struct submission_time *time = &a->submitted;
-	n->unknown += time->kind == TIME_UNKNOWN;
-	n->from_moodle += time->kind == TIME_EXACT && strcmp(time->source, TIME_MOODLE) == 0;
-	n->given += json_object_size(a->given) > 0;
-	n->canvas_late += time->kind == TIME_CANVAS_LATE;
-	n->canvas_on_time += time->kind == TIME_CANVAS_ON_TIME && a->current;
-}
-
-static void warn_of_sources(struct semester *t, size_t lab)
-{
-	const char *name = t->lab[lab].name;
-	json_t *seen = semester_own(t, json_object());
-	struct sources n = { 0 };
-	for (size_t i = 0; i < t->students_n; i++) {
-		const struct attempt *a = t->student[i].lab[lab].counted;
-		if (a && !json_get(seen, a->who) && json_object_set_new_nocheck(seen, a->who, json_true()) == 0)
-			count_source(a, &n);
+	for (size_t i = 0; later_s && i < s->attempts_n; i++) {
+		struct attempt moved = *s->attempt[i];
+		moved.submitted.value -= later_s;
+		if (moved.submitted.kind == TIME_EXACT && lateness_would_change(t, s, s->attempt[i], lateness_of(t, s, &moved)))
+			return later_s;
 	}
-	if (n.unknown)
-		warning_add(t->warnings, "%s: there is no trustworthy time for %zu submission%s, so nothing was deducted. Give "
-			"times or days with --times, or Moodle's grading worksheet with --roster", name, n.unknown,
-			n.unknown == 1 ? "" : "s");
-	if (n.canvas_late || (n.canvas_on_time && !n.given))
-		warning_add(t->warnings, "%s%s: Canvas's download has no times, and marks work as late by Canvas's own due "
-			"date. Use Canvas's late policy, or pass the assignment's URL with --times",
-			n.canvas_late ? NOTICE : "" /* the check before an export names those students */, name);
-	if (n.from_moodle)
-		warning_add(t->warnings, "%s: Moodle's worksheet names no time zone, so its times were read as %s. Check that "
-			"the Moodle profile that downloaded it has this zone", name, t->course->zone);
+	return 0;
+}
+
+/* The gradebook notes the zone, so that the instructor is asked to check it only once. */
+static void warn_of_moodle_zone(struct semester *t)
+{
+	static const char key[] = "zone of Moodle";
+	struct err e = { "" };
+	const char *checked = gradebook_get(t->ledger.book, key, &t->arena, &e);
+	if (checked && strcmp(checked, t->course->zone) == 0)
+		return;
+	warning_add(t->warnings, "Moodle's worksheet names no time zone, so its times were read as %s. Check that the "
+		"Moodle profile that downloaded it has this zone", t->course->zone);
+	gradebook_set(t->ledger.book, key, t->course->zone, &e);
 }
 
 void lateness_warn(struct semester *t)
 {
 	for (size_t lab = 0; t->course && lab < t->labs_n; lab++) {
-		const struct assignment *a = t->lab[lab].assignment;
-		if (t->lab[lab].named && a->due.at_s && late_policy_deducts(&a->late))
-			warn_of_sources(t, lab);
+		bool has_only_marks = false, has_given = false;
+		if (!t->lab[lab].named || !late_policy_deducts(&t->lab[lab].assignment->late))
+			continue;
+		for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+			if (a->lab != lab)
+				continue;
+			has_only_marks |= a->submitted.kind == TIME_CANVAS_ON_TIME && a->current;
+			has_given |= a->given != NULL;
+			if (a->submitted.kind == TIME_EXACT && strcmp(a->submitted.source, TIME_MOODLE) == 0 && t->course->zone)
+				warn_of_moodle_zone(t);
+		}
+		if (has_only_marks && !has_given)
+			warning_add(t->warnings, "%s: Canvas's download has no times, and marks work as late by Canvas's own due "
+				"date. Use Canvas's late policy, or pass the assignment's URL with --times", t->lab[lab].name);
 	}
 }

@@ -7,7 +7,17 @@
  *     3. Moodle's grading worksheet, given as the roster
  *
  * Canvas's download only says whether work is late. The times of files, archive entries and commits are never used:
- * they are either the student's to choose, or the time of the download. */
+ * they are either the student's to choose, or the time of the download.
+ *
+ * Each platform's dates for one student are a record with any of these times:
+ *
+ *     extension   counts if it is later than the course's date and extensions
+ *     due         the student's own. It is an extension if it is later than the class's and the course's. Otherwise
+ *                 it is the student's platform_due, which changes no score, but can hold one back
+ *     class_due   without it, nobody can be asked about a later `due`, as in an autograder
+ *     cutoff      only if it is later than the class's
+ *
+ * Moodle's and Canvas's record is the roster's row, and Gradescope's is "dates" in an identity (identity.h). */
 #ifndef DLAB_LATENESS_H
 #define DLAB_LATENESS_H
 
@@ -23,7 +33,7 @@
 json_t *lateness_platform_time(const json_t *identity);
 /* Sets each attempt's time, and each student's extensions. Without a course, it sets the rubric's late days. */
 int lateness_resolve(struct semester *, struct err *);
-/* Warns of counted attempts in the named labs whose time is missing or doubtful. */
+/* Warns of the limits of a platform's times in the named labs. */
 void lateness_warn(struct semester *);
 /* The deduction (late_deduction.c) for one member of an attempt; NULL if there is no due date. The term owns it. */
 json_t *lateness_of(struct semester *, const struct student_lab *, const struct attempt *);
@@ -40,8 +50,11 @@ json_t *lateness_at(struct semester *, const struct student_lab *, int64_t at_s)
 bool lateness_has_cost(struct semester *, const struct student_lab *);
 /* The course forgives some of the delay that a platform counts: `late_s` after `due_s`. Each is 0 if it is unknown. */
 bool lateness_is_forgiven(const struct semester *, const struct student_lab *, int64_t due_s, int64_t late_s);
-/* The platform's due date is before the course's, and the counted attempt was late for it. Needs a course. */
-bool lateness_misses_earlier_date(struct semester *, const struct student_lab *, int64_t due_s);
+/* The attempt could count, and this deduction differs from its own. Needs a course. */
+bool lateness_would_change(struct semester *, const struct student_lab *, const struct attempt *, const json_t *late);
+/* By how many seconds the platform's date is later than the course's; 0 unless that matters for the student's score.
+ * Needs a counted attempt and a due date. */
+int64_t lateness_date_difference(struct semester *, const struct student_lab *, const struct platform_due *);
 /* 0 if the row has no such time. */
 int64_t lateness_worksheet_time(const struct semester *, const json_t *row, const char *field);
 /* Warns unless the name (semester_names.h) means a student with an attempt in the lab. `where` begins the warning. */

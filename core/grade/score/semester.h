@@ -79,6 +79,13 @@ struct attempt {
 	double earned, possible; /* after the safety cap, before lateness, and without regrades */
 };
 
+/* The due date that a platform gives a student who has no extension there. Moodle may show only a range for it. */
+struct platform_due {
+	const char *source;           /* "Moodle" */
+	const char *text;             /* as the platform wrote it; "" if it follows from how late the work is */
+	int64_t earliest_s, latest_s; /* whole minutes; 0 if nothing is known, and INT64_MAX without an upper bound */
+};
+
 /* One student in one lab. */
 struct student_lab {
 	struct attempt **attempt; /* in the order of their first grading */
@@ -86,7 +93,9 @@ struct student_lab {
 	json_t *roster_row;
 	bool is_enrolled;             /* the lab's own roster has them */
 	const char *team;             /* equal for teammates; NULL if the student works alone */
-	struct course_time extension; /* at_s is 0 if there is none */
+	struct course_time extension; /* the later of the course's and the platform's; at_s is 0 if there is none */
+	struct course_time course_extension;
+	struct platform_due platform_due;
 	int64_t accepted_until_s;
 	double late_days;    /* without a course */
 	bool has_late_days;  /* the rubric lists them, if only as 0 */

@@ -18,14 +18,40 @@ static int64_t seconds_of(const json_t *record)
 	return timestamp_seconds(record, "submitted");
 }
 
+/* The position of the last entry whose export had `a` as the active submission, and `other` in its history; or 0. */
+static int64_t last_preferred(const struct attempt *a, const struct attempt *other)
+{
+	const json_t *entry, *listed;
+	int64_t position = 0;
+	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++) {
+		const json_t *history = json_get(json_get(json_get(entry, "facts"), "identity"), "history");
+		for (size_t k = 0; (listed = json_array_get(history, k)); k++)
+			if (seconds_of(listed) == seconds_of(other->time))
+				position = json_get_int(entry, "position", 0);
+	}
+	return position;
+}
+
 bool attempt_is_later(const struct attempt *a, const struct attempt *than)
 {
-	int64_t x = seconds_of(a->time), y = seconds_of(than->time);
+	int64_t x = last_preferred(a, than), y = last_preferred(than, a);
+	if (x != y)
+		return x > y;
+	x = seconds_of(a->time);
+	y = seconds_of(than->time);
 	if (!x || !y) {
 		x = a->submitted.kind == TIME_EXACT ? a->submitted.value : 0;
 		y = than->submitted.kind == TIME_EXACT ? than->submitted.value : 0;
 	}
 	return x && y && x != y ? x > y : a > than;
+}
+
+const struct attempt *attempt_latest(const struct student_lab *s)
+{
+	const struct attempt *last = s->attempt[0];
+	for (size_t i = 1; i < s->attempts_n; i++)
+		last = attempt_is_later(s->attempt[i], last) ? s->attempt[i] : last;
+	return last;
 }
 
 const char *attempt_id(const struct attempt *a)

@@ -5,8 +5,11 @@
 #include "semester.h"
 
 void semester_attempts_find(struct semester *);
-/* By their times if both have one, and otherwise by their first grading. */
+/* By which of them Gradescope last had as the active submission, or else by their times if both have one, or else by
+ * their first grading. */
 bool attempt_is_later(const struct attempt *, const struct attempt *than);
+/* The student must have an attempt. */
+const struct attempt *attempt_latest(const struct student_lab *);
 /* Stays the same after a regrade or a merge. */
 const char *attempt_id(const struct attempt *);
 /* From 1, among the student's attempts that have results; 0 for any other. */

@@ -33,25 +33,16 @@ static bool was_seen(struct semester *t, const struct student_lab *s, const json
 	return seen && seen == json_array_size(uploads);
 }
 
-static bool precedes_seen_attempt(const struct student_lab *s, int64_t at_s)
-{
-	for (size_t i = 0; i < s->attempts_n; i++)
-		if (s->attempt[i]->submitted.kind != TIME_EXACT || s->attempt[i]->submitted.value > at_s)
-			return true;
-	return false;
-}
-
-/* Unless the best attempt counts, only the last one before the cutoff does. */
+/* Unless the best attempt counts, the platform's active one does, or else the last one before the cutoff. */
 static bool could_count(struct semester *t, const struct student_lab *s, const json_t *listed)
 {
 	const struct submission_time *counted = &s->counted->submitted;
 	int64_t at_s = timestamp_seconds(listed, "submitted");
 	if (!at_s || (json_get(listed, "no_better") && !late_has_cost(s->late)))
 		return false;
-	bool is_superseded = counted->kind != TIME_EXACT || counted->value > at_s;
-	if (json_is_true(json_get(s->late, "past_cutoff")))
-		is_superseded = false;
-	if (!t->lab[s->counted->lab].assignment->best_attempt && (is_superseded || !precedes_seen_attempt(s, at_s)))
+	bool is_superseded = attempt_latest(s) == s->counted || counted->kind != TIME_EXACT || counted->value > at_s;
+	if (is_superseded && !t->lab[s->counted->lab].assignment->best_attempt &&
+	    !json_is_true(json_get(s->late, "past_cutoff")))
 		return false;
 	return semester_later_work_could_count(t, s, at_s);
 }

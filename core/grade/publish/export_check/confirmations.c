@@ -75,8 +75,13 @@ bool confirmations_cover_doubt(struct confirmations *c, struct doubt_subject abo
 	const struct doubt *d, const struct student_result *row, const json_t *person)
 {
 	struct arena *a = &c->term->arena;
-	return confirmation_has_former_key(a, c->stored, about, code, d) ||
-		confirmations_cover(c, (struct hold){ code, confirmation_key(a, about, code, d), row, CONFIRM_ALL, person });
+	if (confirmation_has_former_key(a, c->stored, about, code, d))
+		return true;
+	struct hold hold = { code, confirmation_key(a, about, code, d), row, CONFIRM_ALL, person };
+	bool is_covered = confirmations_cover(c, hold);
+	about.subject = d->scope ? d->scope : about.subject;
+	hold.key = confirmation_key(a, about, code, d);
+	return confirmations_cover(c, hold) || is_covered;
 }
 
 int confirmations_store(struct confirmations *c, struct err *e)

@@ -10,6 +10,7 @@ struct doubt {
 	const char *detail;  /* follows the student's name; or NULL */
 	const char *facts[4];  /* values without any wording. A confirmation lasts while they stay the same */
 	const char *former[2]; /* further parts of the text under which 0.8.0 stored a confirmation (confirmation_key.c) */
+	const char *scope; /* a confirmation also covers later doubts with this scope, such as a whole lab; or NULL */
 
 	/* What ends a doubt from Canvas without another read. */
 	bool ends_with_new_basis;    /* other attempts or dates, or a score that the instructor has set */

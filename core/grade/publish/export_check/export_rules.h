@@ -20,7 +20,8 @@ struct score_case {
 	const json_t *former_scores, *former_totals;
 	json_t *stray_extensions, *stray_times; /* as semester_find_students_again maps these names */
 	json_t *runs_after_roster;              /* as keys: the run that stored the lab's roster, and the later ones */
-	bool has_platform_times, has_given_times, spans_worksheets, has_unnamed_members;
+	json_t *timed_runs;                     /* as keys: the runs for whose download the instructor has given times */
+	bool spans_worksheets, has_unnamed_members;
 
 	const struct student_result *row;
 	const struct student *student;
@@ -49,6 +50,12 @@ int score_case_prepare(struct score_case *, struct err *);
 bool score_case_passes_on_slip_days(const struct score_case *, size_t lab);
 bool score_rule_finds(const struct score_rule *, const struct score_case *, struct doubt *);
 
+#define DUE_DATE_ADVICE "To use the platform's date, change `due:` in course.txt; for only some students, give their " \
+	"days late with --times.", .confirm = "To use the course's date for the whole class"
+/* The platform's due date is later (or earlier) than the course's, and that matters for the student's score. */
+bool due_dates_differ(struct semester *, const struct student_lab *, const struct platform_due *, bool is_later,
+	struct doubt *);
+
 /* --- push_doubts.c: the reasons for which the check before an export (export_check.h) keeps a score out of
  * Canvas --- */
 
@@ -60,11 +67,6 @@ struct push_rule {
 
 /* In the order in which they apply. Ends with a row without a function. */
 extern const struct push_rule push_rules[];
-
-/* --- earlier_gradings.c: what dlab's own runs show about work that has no submission time --- */
-/* Runs after the class's due date found other work, or none, so the attempt may be as late as its own first grading.
- * A run that graded only a part of the class, such as a section or a shard, does not count. */
-bool earlier_grading_casts_doubt(const struct semester *, const struct student_lab *, const struct attempt *);
 
 /* --- former_scores.c: the scores that the gradebook has had, to tell them from those that were entered on a
  * platform --- */

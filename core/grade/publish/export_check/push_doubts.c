@@ -113,12 +113,9 @@ static bool other_lateness(struct push_plan *p, const struct push_target *t, str
 		const struct student_lab *s = dated_work(p, t, lab);
 		for (size_t i = 0; s && i < s->attempts_n; i++) {
 			const struct attempt *a = s->attempt[i];
-			if (*a->problem || (!term->lab[lab].assignment->best_attempt && attempt_is_later(s->counted, a)))
-				continue;
 			json_t *times = semester_own(term, canvas_times_of(&p->assignment, a->identity, t->submission));
-			const json_t *late = lateness_by_canvas(term, s, *a, times), *ours = lateness_of(term, s, a);
-			if (late_share(late) == late_share(ours) &&
-			    json_get_int(late, "slip_days", 0) == json_get_int(ours, "slip_days", 0))
+			const json_t *late = lateness_by_canvas(term, s, *a, times);
+			if (!lateness_would_change(term, s, a, late))
 				continue;
 			d->detail = d->former[0] = *json_text(late, "summary") ? json_text(late, "summary") : "on time";
 			d->facts[0] = integer(p, t->user);
@@ -131,43 +128,32 @@ static bool other_lateness(struct push_plan *p, const struct push_target *t, str
 	return false;
 }
 
-static bool later_class_date(struct push_plan *p, const struct push_target *t, struct doubt *d)
+/* A confirmation covers the class, unless the date is the student's own. */
+static bool other_due_date(struct push_plan *p, const struct push_target *t, bool is_later, struct doubt *d)
 {
 	struct semester *term = p->results->term;
+	int64_t due_s = canvas_own_due_s(t->submission), class_s = canvas_class_due_s(&p->assignment);
+	const struct platform_due due = { TIME_CANVAS, "", due_s, due_s };
 	d->ends_with_new_basis = true;
-	for (size_t lab = 0; lab < term->labs_n; lab++) {
+	for (size_t lab = 0; lab < term->labs_n && (!is_later || due_s == class_s); lab++) {
 		const struct student_lab *s = dated_work(p, t, lab);
-		if (!s || !lateness_has_cost(term, s) ||
-		    canvas_class_due_s(&p->assignment) <= term->lab[lab].assignment->due.last_s)
+		if (!s || !due_dates_differ(term, s, &due, is_later, d))
 			continue;
-		d->facts[0] = integer(p, canvas_class_due_s(&p->assignment));
-		d->facts[1] = integer(p, term->lab[lab].assignment->due.at_s);
-		d->former[0] = format(p, "%s", course_time_at(canvas_class_due_s(&p->assignment), term->course->zone).text);
-		d->former[1] = term->lab[lab].assignment->due.text;
-		d->problem = format(p, "the class's due date is %s in Canvas, but lateness was counted from %s", d->former[0],
-			d->former[1]);
+		d->facts[0] = integer(p, due_s == class_s ? due_s : t->user);
+		d->facts[1] = integer(p, due_s == class_s ? term->lab[lab].assignment->due.at_s : due_s);
 		return true;
 	}
 	return false;
 }
 
-static bool earlier_own_date(struct push_plan *p, const struct push_target *t, struct doubt *d)
+static bool later_due_date(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
-	struct semester *term = p->results->term;
-	int64_t due_s = canvas_own_due_s(t->submission);
-	d->problem = "some students missed their own due date in Canvas, which is before the course's";
-	d->ends_with_new_basis = true;
-	for (size_t lab = 0; lab < term->labs_n && due_s != canvas_class_due_s(&p->assignment); lab++) {
-		const struct student_lab *s = dated_work(p, t, lab);
-		if (!s || !lateness_misses_earlier_date(term, s, due_s))
-			continue;
-		d->facts[0] = integer(p, t->user);
-		d->facts[1] = integer(p, due_s);
-		d->former[0] = format(p, "%s", course_time_at(due_s, term->course->zone).text);
-		d->detail = format(p, "due %s", d->former[0]);
-		return true;
-	}
-	return false;
+	return other_due_date(p, t, true, d);
+}
+
+static bool earlier_due_date(struct push_plan *p, const struct push_target *t, struct doubt *d)
+{
+	return other_due_date(p, t, false, d);
 }
 
 static bool is_late(const struct push_target *t)
@@ -362,10 +348,8 @@ const struct push_rule push_rules[] = {
 	  .code = "later-attempt" } },
 	{ other_lateness, .advice = { "Add `extension:` to the course, or pass Canvas's download again",
 	  "DOWNLOAD --times URL", "To ignore them", .code = "other-lateness" } },
-	{ later_class_date, .advice = { "If you have moved it, change `due:` in course.txt.",
-	  .confirm = "To keep the deductions", .code = "later-due-date" } },
-	{ earlier_own_date, .advice = { "Give their days late", "--times FILE", "To use the course's date",
-	  .code = "earlier-due-date" } },
+	{ later_due_date, .advice = { DUE_DATE_ADVICE, .code = "later-due-date" } },
+	{ earlier_due_date, .advice = { DUE_DATE_ADVICE, .code = "earlier-due-date" } },
 	{ deducted_twice, .advice = { "Turn it off in the settings of Canvas's gradebook, which affects all assignments.",
 	  .confirm = "To apply both", .code = "deducted-twice" } },
 	{ forgiven_lateness, .advice = { "In Canvas, give them the same due date or the status \"None\", and push again.",

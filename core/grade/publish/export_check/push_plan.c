@@ -225,11 +225,9 @@ static const char *listed_key(struct push_plan *p, const struct push_target *t)
 }
 
 /* Only Canvas gives out its IDs. A login or student number may be misspelled, so it must have been listed before. If
- * nobody is found, the address is probably that of another course. If many are missing, the token may see only one
- * section. */
+ * nobody is found, the address is probably that of another course. */
 static int find_departures(struct push_plan *p, const json_t *local, struct err *e)
 {
-	size_t named = 0, left = 0;
 	bool found_any = json_get(local, address_key(p));
 	for (size_t i = 0; i < p->n; i++)
 		found_any |= p->target[i].submission != NULL;
@@ -237,17 +235,11 @@ static int find_departures(struct push_plan *p, const json_t *local, struct err 
 		bool has_id = json_get(t->person, "canvas_id") || json_get(t->person, "anonymous_id");
 		const char *key = has_id ? NULL : listed_key(p, t);
 		bool was_listed = has_id || (key && json_get(local, key));
-		t->has_left = found_any && was_listed && !t->submission;
-		bool is_known_by_upload = t->person != identity_person(t->row->identity, 0) &&
-			*person_get(t->person, ROSTER_CANVAS_FILES); /* a team that the token cannot see has only one name */
-		named += !is_known_by_upload;
-		left += t->has_left && !is_known_by_upload;
+		t->has_left = p->assignment.sees_all && found_any && was_listed && !t->submission;
 		if (key && !was_listed && t->submission &&
 		    ledger_put_fact(&p->results->term->ledger, FACT_LOCAL, key, json_true(), e) != 0)
 			return -1;
 	}
-	for (size_t i = 0; canvas_list_is_partial(left, named) && i < p->n; i++)
-		p->target[i].has_left = false;
 	return 0;
 }
 

@@ -39,6 +39,11 @@ static bool is_late_in_canvas(const struct score_case *c)
 	return c->in->counted && json_get(c->in->counted->identity, "late");
 }
 
+static void add_name(const struct score_case *c, const char **list, const char *name)
+{
+	*list = *list ? format(c, "%s, \"%s\"", *list, name) : format(c, "\"%s\"", name);
+}
+
 /* Of the names that fit no single student, returns those that could mean a member of this team; or NULL. */
 static const char *find_own_strays(const struct score_case *c, json_t *found, struct doubt *d)
 {
@@ -46,18 +51,16 @@ static const char *find_own_strays(const struct score_case *c, json_t *found, st
 	const char *name;
 	json_t *students;
 	bool is_unidentified = json_get(identity_person(a->identity, 0), "anonymous_id"); /* so it could be anyone's */
-	if (c->results->n == 1) /* one submission alone, as in an autograder, is graded with the whole class's names */
-		return NULL;
 	json_object_foreach(found, name, students) {
 		const struct student *meant = semester_found_student(c->term, students, 0);
 		if (meant && (!is_unidentified || meant->lab[c->lab].attempts_n))
 			continue;
-		d->former[0] = format(c, "%s%s\"%s\"", d->former[0] ? d->former[0] : "", d->former[0] ? ", " : "", name);
+		add_name(c, &d->former[0], name);
 		bool could_mean = false;
 		for (size_t i = 0; teammate(c, i) && (is_unidentified || !json_is_false(students)); i++)
 			could_mean |= semester_name_could_mean(c->term, name, attempt_teammate(c->term, a, i));
 		if (could_mean)
-			d->facts[0] = format(c, "%s%s\"%s\"", d->facts[0] ? d->facts[0] : "", d->facts[0] ? ", " : "", name);
+			add_name(c, &d->facts[0], name);
 	}
 	return d->facts[0];
 }
@@ -73,57 +76,52 @@ static bool has_given_time(const struct score_case *c)
 	return json_object_size(c->in->counted->given);
 }
 
-static bool is_from_moodle_or_gradescope(const struct attempt *a)
+/* Work was submitted no later than dlab first saw it. */
+static bool could_be_late(const struct score_case *c)
 {
-	const json_t *submitter = identity_person(a->identity, 0);
-	return json_get(submitter, "moodle_id") || json_get(submitter, "email");
+	const json_t *first = json_array_get(attempt_first_as_good(c->in)->entries, 0);
+	return late_has_cost(lateness_at(c->term, c->in, timestamp_seconds(first, "graded")));
 }
 
-/* Plain folders and repositories have no times, and a times file may list only the late students. */
+/* Plain folders and repositories have no times. */
+static bool lacks_time(const struct score_case *c)
+{
+	return c->term->course && c->in->counted->submitted.kind == TIME_UNKNOWN && !has_given_time(c) && could_be_late(c);
+}
+
+/* After the due date, dlab itself saw worse work of the student, or the instructor gave them a zero. */
+static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
+{
+	const struct attempt *a = attempt_first_as_good(c->in);
+	bool has_changed = c->in->had_zero;
+	d->problem = "some work has no time, and has appeared or improved since a grading after the due date";
+	if (!lacks_time(c))
+		return false;
+	for (size_t i = 0; c->in->attempt[i] != a; i++)
+		has_changed |= timestamp_seconds(c->in->attempt[i]->entry, "graded") > lab_of(c)->assignment->due.last_s;
+	return has_changed;
+}
+
+/* One answer settles a whole download: a confirmation, or a times file, which need list only the late students. */
 static bool unknown_time(const struct score_case *c, struct doubt *d)
 {
-	const struct attempt *a = c->in->counted;
-	d->problem = "the time of some submissions is missing or unreadable";
+	const struct attempt *a = attempt_first_as_good(c->in);
+	const json_t *entry;
+	bool is_asked = lacks_time(c) && !changed_after_deadline(c, d);
+	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
+		is_asked &= !json_get(c->timed_runs, json_text(entry, "run"));
+	d->problem = "the time of some submissions is missing or unreadable, so they may be late";
+	d->scope = format(c, "%s in %s", lab_of(c)->name, json_text(json_array_get(a->entries, 0), "run"));
 	d->detail = json_get_string(c->in->roster_row, UNREADABLE_TIME, NULL);
-	bool expected = a->time || c->has_platform_times || (is_from_moodle_or_gradescope(a) && !c->has_given_times);
-	return c->term->course && !has_given_time(c) && (d->detail || (a->submitted.kind == TIME_UNKNOWN && expected));
+	bool is_unreadable = d->detail || (a->time && a->submitted.kind == TIME_UNKNOWN);
+	return is_asked || (is_unreadable && c->term->course && !has_given_time(c));
 }
 
 static bool late_in_canvas(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "Canvas marks some work as late, but its download does not say by how much";
-	return is_late_in_canvas(c) && !has_given_time(c) &&
+	return is_late_in_canvas(c) && !has_given_time(c) && (!c->in->extension.at_s || could_be_late(c)) &&
 		!(c->canvas && (c->canvas->deducts > 0 || push_plan_shows_on_time(c->canvas, c->row, c->in)));
-}
-
-/* Without a course there is no --times, and the rubric has the late days. */
-static bool late_without_course(const struct score_case *c, struct doubt *d)
-{
-	return !c->term->course && late_in_canvas(c, d);
-}
-
-static bool late_with_course(const struct score_case *c, struct doubt *d)
-{
-	return c->term->course && late_in_canvas(c, d);
-}
-
-/* A repository has no trustworthy time, but dlab itself saw worse work in it, or none, after the due date. */
-static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
-{
-	const struct attempt *a = attempt_first_as_good(c->in);
-	int64_t seen_s = timestamp_seconds(json_array_get(a->entries, 0), "graded"), extended_s = 0;
-	d->problem = "some work has no time, and has appeared or improved since a grading after the due date";
-	if (!c->term->course || a->submitted.kind != TIME_UNKNOWN || has_given_time(c) ||
-	    !late_has_cost(lateness_at(c->term, c->in, seen_s)))
-		return false;
-	const struct student_lab *member;
-	for (size_t i = 0; (member = teammate(c, i)); i++)
-		extended_s = member->extension.at_s > extended_s ? member->extension.at_s : extended_s;
-	int64_t minutes = (seen_s - extended_s) / MINUTE_S;
-	if (extended_s)
-		d->detail = format(c, "first seen %lld h %lld min after the extension ended", (long long)(minutes / 60),
-			(long long)(minutes % 60));
-	return earlier_grading_casts_doubt(c->term, c->in, a);
 }
 
 static bool borrowed_time(const struct score_case *c, struct doubt *d)
@@ -169,18 +167,31 @@ static bool unreadable_due_date(const struct score_case *c, struct doubt *d)
 	return c->term->course && d->detail && lateness_has_cost(c->term, c->in);
 }
 
-/* If all have the same date, it is the class's, which the course replaces. */
+bool due_dates_differ(struct semester *t, const struct student_lab *s, const struct platform_due *due, bool is_later,
+	struct doubt *d)
+{
+	int64_t later_s = t->course ? lateness_date_difference(t, s, due) : 0;
+	if (is_later ? later_s <= 0 : later_s >= 0)
+		return false;
+	const char *range = due->latest_s == INT64_MAX ? " or later" : " or up to an hour later";
+	d->former[0] = arena_printf(&t->arena, "%s", course_time_at(due->earliest_s, t->course->zone).text);
+	d->former[1] = t->lab[s->counted->lab].assignment->due.text;
+	d->problem = arena_printf(&t->arena, "the due date is %s%s in %s, but %s in your course", d->former[0],
+		due->latest_s == due->earliest_s ? "" : range, due->source, d->former[1]);
+	d->detail = is_later ? NULL : arena_printf(&t->arena, "due %s", d->former[0]); /* sections can have their own */
+	d->facts[0] = due->text;
+	d->scope = t->lab[s->counted->lab].name;
+	return true;
+}
+
+static bool later_due_date(const struct score_case *c, struct doubt *d)
+{
+	return due_dates_differ(c->term, c->in, &c->in->platform_due, true, d);
+}
+
 static bool earlier_due_date(const struct score_case *c, struct doubt *d)
 {
-	const json_t *own = c->in->roster_row, *row;
-	d->problem = "some students missed their own due date in Moodle, which is before the course's";
-	d->facts[0] = d->detail = person_get(own, "due");
-	if (!c->term->course || !lateness_misses_earlier_date(c->term, c->in, lateness_worksheet_time(c->term, own, "due")))
-		return false;
-	for (size_t i = 0; (row = json_array_get(lab_of(c)->roster, i)); i++)
-		if (json_get(row, "due") && !json_equal(json_get(row, "due"), json_get(own, "due")))
-			return true;
-	return false;
+	return due_dates_differ(c->term, c->in, &c->in->platform_due, false, d);
 }
 
 /* The members of a Moodle group have the same time. */
@@ -328,21 +339,19 @@ static bool missing_mark(const struct score_case *c, struct doubt *d)
 }
 
 /* Says how to make the exported labs worth `total` points together. */
-static void advise_on_points(struct buf *advice, const struct class_results *r, double total)
+static const char *advise_on_points(const struct score_case *c, double total)
 {
-	if (r->term->course) {
-		buf_str(advice, "`points:` in course.txt");
-		return;
-	}
-	buf_str(advice, "{\"labs\": {");
+	const struct class_results *r = c->results;
+	const char *labs = "";
 	for (size_t i = 0, left = r->assigned_n; i < r->labs_n && left; i++) {
 		if (!r->assigned[i])
 			continue;
 		double share = grade_round(total / (double)left--);
 		total -= share;
-		buf_printf(advice, "\"%s\": %.9g%s", r->lab[i], share, left ? ", " : "");
+		labs = format(c, "%s\"%s\": %.9g%s", labs, r->lab[i], share, left ? ", " : "");
 	}
-	buf_str(advice, "}} in ./grade.json (or your --rubric file)");
+	return c->term->course ? "`points:` in course.txt" :
+		format(c, "{\"labs\": {%s}} in ./grade.json (or your --rubric file)", labs);
 }
 
 static bool other_maximum(const struct score_case *c, struct doubt *d)
@@ -357,13 +366,10 @@ static bool other_maximum(const struct score_case *c, struct doubt *d)
 		d->problem = format(c, "cannot read the maximum grade \"%s\" in Moodle's worksheet", text);
 		return true;
 	}
-	struct buf advice = BUF_EMPTY;
-	advise_on_points(&advice, c->results, theirs);
 	*d = (struct doubt){ .facts = { format(c, "%g", theirs), format(c, "%g", ours) },
-		.former = { format(c, "%s", buf_cstr(&advice)) } };
+		.former = { advise_on_points(c, theirs) } };
 	d->problem = format(c, "the Moodle assignment has a maximum grade of %g, but the scores are out of %g. Set the "
-		"points with %s", theirs, ours, buf_cstr(&advice));
-	buf_done(&advice);
+		"points with %s", theirs, ours, d->former[0]);
 	return true;
 }
 
@@ -490,14 +496,13 @@ const struct score_rule score_rules[] = {
 	{ lost_choice, RULE_WORK, { "Choose again, or withdraw the choice", "--adjust FILE", KEEP,
 	  .code = "lost-choice" } },
 	{ outdated_rival, RULE_WORK, { "Pass that download again", "DOWNLOAD", KEEP, .code = "outdated-attempt" } },
-	{ unknown_time, RULE_LATENESS, { "Pass Moodle's worksheet with --roster, or give the times", "--times FILE",
-	  "To deduct nothing", .code = "unknown-time" } },
+	{ unknown_time, RULE_LATENESS, { "Pass Moodle's worksheet with --roster, or list the late work",
+	  "--times FILE", "If all of it was on time", .code = "unknown-time" } },
 	{ changed_after_deadline, RULE_LATENESS, { "Give their times or days late", "--times FILE", "To deduct nothing",
 	  .code = "changed-after-deadline" } },
-	{ late_with_course, RULE_LATENESS, { "Pass the download again with --times URL, or give their times or days late",
-	  "--times FILE", "To deduct nothing here", .code = "late-in-canvas" } },
-	{ late_without_course, RULE_LATENESS, { "Add their days to late.days in the rubric.",
-	  .confirm = "To deduct nothing here", .code = "late-in-canvas" } },
+	{ late_in_canvas, RULE_LATENESS, { "Pass the download again with --times URL, or give their times with --times "
+	  "FILE. Without a course, add their days to late.days in the rubric.", .confirm = "To deduct nothing here",
+	  .code = "late-in-canvas" } },
 	{ borrowed_time, RULE_LATENESS, { "Pass the download again with a current --times or Moodle worksheet.",
 	  .confirm = KEEP, .code = "old-time" } },
 	{ rounded_time, RULE_LATENESS, { "Read it again", "DOWNLOAD --times URL", KEEP, .code = "rounded-time" } },
@@ -507,8 +512,8 @@ const struct score_rule score_rules[] = {
 	  "with both.", .confirm = "If it is none of these", .code = "unmatched-extension" } },
 	{ unreadable_due_date, RULE_LATENESS, { "Download it again, with your profile in English", "--roster WORKSHEET",
 	  "To keep the deductions", .code = "unreadable-due-date" } },
-	{ earlier_due_date, RULE_LATENESS, { "Give their days late", "--times FILE", "To use the course's date",
-	  .code = "earlier-due-date" } },
+	{ later_due_date, RULE_LATENESS, { DUE_DATE_ADVICE, .code = "later-due-date" } },
+	{ earlier_due_date, RULE_LATENESS, { DUE_DATE_ADVICE, .code = "earlier-due-date" } },
 	{ lost_teammate, RULE_LATENESS, { DOWNLOAD_AGAIN, KEEP, .code = "lost-teammate" } },
 	{ unknown_slip_days, RULE_WORK, { "Grade that assignment here, or add its folder", "--merge FOLDER", KEEP,
 	  .code = "unknown-slip-days" } },
@@ -583,16 +588,27 @@ static int find_stray_names(struct score_case *c, struct err *e)
 	return waiting && c->stray_extensions && c->stray_times ? 0 : -1;
 }
 
+/* NULL unless the instructor has given the attempt's time, or an earlier release has taken its download as on time. */
+static const char *first_timed_run(const struct attempt *a, bool is_first)
+{
+	const json_t *entry, *author = identity_person(a->identity, 0);
+	is_first &= !json_get(author, "moodle_id") && !json_get(author, "email");
+	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++) {
+		const json_t *facts = json_get(entry, "facts");
+		if (strcmp(json_text(json_get(facts, "given"), "source"), TIME_INSTRUCTOR) == 0 ||
+		    (is_first && !json_get(facts, "checked")))
+			return json_text(entry, "run");
+	}
+	return NULL;
+}
+
 int score_case_prepare(struct score_case *c, struct err *e)
 {
 	struct semester *t = c->term;
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
-		if (a->lab != c->lab || a->submitted.kind == TIME_UNKNOWN || !a->submitted.source)
-			continue;
-		bool given = strcmp(a->submitted.source, TIME_INSTRUCTOR) == 0;
-		c->has_given_times |= given;
-		c->has_platform_times |= !given;
-	}
+	c->timed_runs = semester_own(t, json_object());
+	for (size_t i = 0, seen = 0; i < t->attempts_n; i++)
+		if (t->attempt[i].lab == c->lab)
+			json_object_set_new(c->timed_runs, first_timed_run(&t->attempt[i], !seen++), json_true());
 	const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
 	if (!local)
 		return -1;
