@@ -66,7 +66,7 @@ bool workspace_has_course(const json_t *doc)
 static int64_t copy_number(const json_t *doc)
 {
 	static const char prefix[] = COURSE_COPIES "/";
-	const char *copy = json_get_string(json_get(doc, "course"), "copy", "");
+	const char *copy = json_text(json_get(doc, "course"), "copy");
 	int64_t number;
 	bool valid = starts_with(copy, prefix) && slice_int(slice_of(copy + strlen(prefix)), &number);
 	return valid && number > 0 && number < COPY_NUMBER_MAX ? number : 0;

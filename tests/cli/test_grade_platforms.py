@@ -161,7 +161,7 @@ class Downloads(GradingTest):
         self.put({"class": {"lab-1-sa": correct(), "Team #3": unbuildable(), "other-sb": unbuildable()},
                   "late.json": late("sa", "sb"), "hw.zip": zipped(below("hw-submissions/hw-s-a", correct())),
                   "roster.csv": '"identifier","github_username","github_id","name"\n"a@example.org","S-A","1",""\n'})
-        self.assertIn('"sb" as late, but that name matches no submission', self.grade("class", "--rubric", "late.json"))
+        self.assertIn('late.days: "sb" matches no submission', self.grade("class", "--rubric", "late.json"))
         self.assertEqual(self.scores()["lab-1-sa"], 28)
         self.assertIn('href="students/Team%20%233/index.html"', self.output("index.html"))
         self.assertIn("Late deduction: 12 of the 40 points", self.output("students/lab-1-sa/index.html"))

@@ -108,8 +108,8 @@ static json_t *add_submission(struct canvas_assignment *a, json_t *submission)
 		return json_get(a->submissions, id);
 	json_object_set(a->submissions, id, submission);
 	add_address(a, submission, "canvas_id", id);
-	add_address(a, submission, "number", json_get_string(user, "sis_user_id", ""));
-	add_address(a, submission, "login", json_get_string(user, "login_id", ""));
+	add_address(a, submission, "number", json_text(user, "sis_user_id"));
+	add_address(a, submission, "login", json_text(user, "login_id"));
 	index_files(a, submission);
 	return submission;
 }
@@ -207,7 +207,7 @@ const json_t *canvas_authors(struct canvas_assignment *a, const json_t *identity
 /* Canvas's times are in UTC, so they sort as text. */
 static int compare_times(const json_t *attempt, const json_t *other)
 {
-	return strcmp(json_get_string(attempt, "submitted_at", ""), json_get_string(other, "submitted_at", ""));
+	return strcmp(json_text(attempt, "submitted_at"), json_text(other, "submitted_at"));
 }
 
 static const json_t *first_attempt_with(struct canvas_assignment *a, const json_t *submission, const char *id)
@@ -332,7 +332,7 @@ int64_t canvas_group_id(struct canvas_assignment *a, const json_t *submission)
 
 const char *canvas_group_name(struct canvas_assignment *a, const json_t *submission)
 {
-	return json_get_string(group_of(a, submission), "name", "");
+	return json_text(group_of(a, submission), "name");
 }
 
 /* --- the assignment --- */

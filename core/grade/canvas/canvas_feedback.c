@@ -46,8 +46,8 @@ static bool is_by_student(const struct canvas_assignment *a, const json_t *submi
 static const char *page_name(const struct canvas_assignment *a, const json_t *submission, const json_t *comment)
 {
 	const json_t *file = json_array_get(json_get(comment, "attachments"), 0);
-	const char *name = json_get_string(file, "display_name", json_get_string(file, "filename", ""));
-	bool is_ours = is_edited(comment) || starts_with(json_get_string(comment, "comment", ""), COMMENT);
+	const char *name = json_get_string(file, "display_name", json_text(file, "filename"));
+	bool is_ours = is_edited(comment) || starts_with(json_text(comment, "comment"), COMMENT);
 	return is_ours && starts_with(name, FILE_PREFIX) && !is_by_student(a, submission, comment) ? name : "";
 }
 
@@ -148,7 +148,7 @@ static void send_file(struct delivery *d, const json_t *permit)
 	libcurl.curl_mime_filename(part, d->name);
 	libcurl.curl_mime_type(part, "text/html");
 	libcurl.curl_mime_data(part, d->page->html.s, d->page->html.n);
-	canvas_send(c, (struct canvas_request){ .method = "POST", .url = json_get_string(permit, "upload_url", ""),
+	canvas_send(c, (struct canvas_request){ .method = "POST", .url = json_text(permit, "upload_url"),
 		.file = form, .once = true });
 	libcurl.curl_easy_reset(c->curl); /* so that it no longer refers to the form */
 	libcurl.curl_mime_free(form);

@@ -9,7 +9,7 @@ enum { MESSAGE_BYTES = 300 };
 int64_t canvas_id(const json_t *object, const char *key)
 {
 	int64_t id = 0;
-	return slice_int(slice_of(json_get_string(object, key, "")), &id) ? id : json_get_int(object, key, 0);
+	return slice_int(slice_of(json_text(object, key)), &id) ? id : json_get_int(object, key, 0);
 }
 
 static void add_submission(json_t *submissions, json_t *value)
@@ -33,7 +33,7 @@ static bool belongs_to(const json_t *submission, const char *field, const char *
 {
 	int64_t user = 0;
 	if (strcmp(field, "user_id") != 0)
-		return strcmp(json_get_string(submission, field, ""), id) == 0;
+		return strcmp(json_text(submission, field), id) == 0;
 	return slice_int(slice_of(id + strspn(id, "0")), &user) && user == canvas_id(submission, "user_id");
 }
 

@@ -20,7 +20,7 @@ bool canvas_times_is_url(const char *value)
 static int64_t minute_of(const json_t *object, const char *key)
 {
 	struct timestamp t;
-	return timestamp_parse(json_get_string(object, key, ""), &t) && t.has_zone ? t.seconds - t.seconds % MINUTE_S : 0;
+	return timestamp_parse(json_text(object, key), &t) && t.has_zone ? t.seconds - t.seconds % MINUTE_S : 0;
 }
 
 int64_t canvas_class_due_s(const struct canvas_assignment *a)
@@ -59,7 +59,7 @@ bool canvas_is_never_due(const struct canvas_assignment *a, const json_t *submis
 /* A grader can set an attempt's status. -1 if the time decides. */
 static int64_t seconds_late(const struct canvas_assignment *a, const json_t *submission, const json_t *attempt)
 {
-	const char *status = json_get_string(attempt, "late_policy_status", "");
+	const char *status = json_text(attempt, "late_policy_status");
 	double seconds = json_number_value(json_get(attempt, "seconds_late"));
 	if (strcmp(status, "late") == 0 && seconds > 0)
 		return (int64_t)fmin(ceil(seconds), (double)DAYS_MAX * DAY_S);

@@ -184,7 +184,7 @@ static int add_class(const struct reader *r, const struct layout *l, struct err 
 		else if (json_get(l->blackboard, l->entries.path[i]))
 			add_from_blackboard(r, path, json_get(l->blackboard, l->entries.path[i]));
 		else if (json_get(l->prefixes, l->entries.path[i]))
-			add_loose_file(r, path, json_get_string(l->prefixes, l->entries.path[i], ""));
+			add_loose_file(r, path, json_text(l->prefixes, l->entries.path[i]));
 		else if (!add_plain(r, path, l->assignment, e))
 			rc = -1;
 	}
@@ -415,7 +415,7 @@ static int add_arguments(const struct reader *r, char *const *paths, const struc
 		if (json_get(l.blackboard, paths[i]) && file_exists(paths[i]))
 			add_from_blackboard(r, absolute(r->arena, paths[i]), json_get(l.blackboard, paths[i]));
 		else if (json_get(prefixes, names->path[i]))
-			add_loose_file(r, absolute(r->arena, paths[i]), json_get_string(prefixes, names->path[i], ""));
+			add_loose_file(r, absolute(r->arena, paths[i]), json_text(prefixes, names->path[i]));
 		else if (add_path(r, paths[i], names->n == 1, e) != 0)
 			return -1;
 	}

@@ -90,7 +90,7 @@ json_t *loose_files_group(const struct file_list *names, const struct lab *const
 		const char *key = json_string_value(prefix), *own = loose_file_own_name(names->path[i], key);
 		json_object_set_nocheck(groups, names->path[i], prefix);
 		if (json_get(first_file, key))
-			has_several |= has_times || !are_versions(json_get_string(first_file, key, ""), own);
+			has_several |= has_times || !are_versions(json_text(first_file, key), own);
 		else
 			json_object_set_new_nocheck(first_file, key, json_string_nocheck(own));
 	}

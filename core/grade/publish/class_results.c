@@ -103,7 +103,7 @@ struct file_list student_notes(const struct class_results *r, const struct stude
 	for (size_t lab = 0; lab < r->term->labs_n; lab++) {
 		const struct attempt *shown = student_shown_attempt(&row->student->lab[lab]);
 		for (size_t i = 0; shown && (note = json_array_get(json_get(shown->entry, "notes"), i)); i++) {
-			const char *text = json_get_string(note, "text", "");
+			const char *text = json_text(note, "text");
 			if ((json_get_int(note, "kind", 0) & kinds) && !json_get(seen, text) && !json_object_set(seen, text, note))
 				file_list_add(a, &notes, text);
 		}
@@ -299,7 +299,7 @@ const struct student_lab *student_held_work(const struct class_results *r, const
 static const char *shown_entry(const struct student_result *row, size_t lab)
 {
 	const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);
-	return a ? json_get_string(a->entry, "id", "") : "";
+	return a ? json_text(a->entry, "id") : "";
 }
 
 /* As look_similar takes them. */

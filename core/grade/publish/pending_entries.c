@@ -28,16 +28,16 @@ static const char OF_MISSING_SHARDS[] = SELECT_ENTRIES ", json_extract(r.inputs,
 static int add_entries(struct semester *t, struct pending_entries *all, const json_t *run, struct err *e)
 {
 	json_t *rows = run ? gradebook_select(t->ledger.book, OF_INTERRUPTED_RUN,
-		SQL_TEXTS(json_get_string(run, "id", "")), e) : gradebook_select(t->ledger.book, OF_MISSING_SHARDS, NULL, 0, e);
+		SQL_TEXTS(json_text(run, "id")), e) : gradebook_select(t->ledger.book, OF_MISSING_SHARDS, NULL, 0, e);
 	rows = semester_own(t, ledger_parse_column(&t->ledger, rows, "people", e));
 	const json_t *row;
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
 		all->entry = arena_room(&t->arena, all->entry, all->n, &all->cap, sizeof *all->entry);
-		all->entry[all->n++] = (struct pending_entry){ .id = json_get_string(row, "id", ""),
-			.who = json_get_string(row, "who", ""), .lab = json_get_string(row, "lab", ""),
+		all->entry[all->n++] = (struct pending_entry){ .id = json_text(row, "id"),
+			.who = json_text(row, "who"), .lab = json_text(row, "lab"),
 			.people = json_get(row, "people"), .shard = (int)json_get_int(row, "shard", 0),
 			.shards = (int)json_get_int(row, "shards", 0), .run = json_get_int(run, "number", 0),
-			.command = json_get_string(run, "command", "") };
+			.command = json_text(run, "command") };
 	}
 	return rows ? 0 : -1;
 }
@@ -65,7 +65,7 @@ int64_t pending_entries_continued_by(const struct ledger *l, const json_t *run)
 {
 	if (!grade_run_is_interrupted(run))
 		return 0;
-	json_t *rows = gradebook_select(l->book, CONTINUED_BY, SQL_TEXTS(json_get_string(run, "id", "")),
+	json_t *rows = gradebook_select(l->book, CONTINUED_BY, SQL_TEXTS(json_text(run, "id")),
 		&(struct err){ "" });
 	int64_t number = json_get_int(json_array_get(rows, 0), "number", 0);
 	json_decref(rows);

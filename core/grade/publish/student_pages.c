@@ -201,7 +201,7 @@ static int remove_outdated(struct semester *t, json_t *names, struct err *e)
 	const char *name;
 	json_object_update(former, json_get(local, "pages"));
 	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
-		json_object_set_new_nocheck(former, json_get_string(value, "who", ""), json_true());
+		json_object_set_new_nocheck(former, json_text(value, "who"), json_true());
 	json_object_foreach(former, name, value)
 		if (!json_get(names, name) && *name && *name != '.' && !strchr(name, '/'))
 			remove_files(t, name, STUDENT_FILES, &t->arena);

@@ -41,7 +41,7 @@ static struct buf regrade_text(const struct grade *g)
 	struct buf text = BUF_EMPTY;
 	if (g->regrade) {
 		regrade_print(&text, g->regrade);
-		buf_printf(&text, " (%s)", json_get_string(g->regrade, "reason", ""));
+		buf_printf(&text, " (%s)", json_text(g->regrade, "reason"));
 	}
 	return text;
 }
@@ -56,7 +56,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	bool build_output = strcmp(g->verdict, "no build") == 0;
 	struct phase_label variant = phase_label(json_get(details, "variant"));
 	struct phase_label phase = phase_label(json_get(details, "phase"));
-	const char *lesson = json_get_string(details, "lesson", "");
+	const char *lesson = json_text(details, "lesson");
 	struct buf facts = BUF_EMPTY, claims = BUF_EMPTY, code = BUF_EMPTY;
 	code_findings_each(json_get(details, "explanation"), CODE_FIRST, add_subject, &code);
 	claim_table_print(&claims, json_get(details, "explanation"), CLAIM_COLUMNS);
@@ -70,20 +70,20 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Phase", phase.s, false },
 		{ "Property", strcmp(g->rule, g->verdict) == 0 ? "" : g->rule, false },
 		{ "Lesson", lesson, strchr(lesson, '\n') },
-		{ "Source", json_get_string(details, "source", ""), false },
-		{ "Expected", json_get_string(details, "expected", ""), false },
+		{ "Source", json_text(details, "source"), false },
+		{ "Expected", json_text(details, "expected"), false },
 		{ build_output ? "Build output" : g->manual ? "Reason" : "Observed", g->seen,
 			build_output || strchr(g->seen, '\n') },
 		{ "What each node did", buf_cstr(&claims), true },
-		{ "Faults", json_get_string(details, "faults", ""), true },
+		{ "Faults", json_text(details, "faults"), true },
 		{ "From the run", buf_cstr(&facts), true },
-		{ "Relevant events", json_get_string(details, "events_that_matter", ""), true },
-		{ "Node log", json_get_string(details, "stderr", ""), true },
-		{ "Warnings", json_get_string(details, "warnings", ""), false },
+		{ "Relevant events", json_text(details, "events_that_matter"), true },
+		{ "Node log", json_text(details, "stderr"), true },
+		{ "Warnings", json_text(details, "warnings"), false },
 		{ "Diagnosis", buf_cstr(&a.diagnosis), false },
 		{ "To check", buf_cstr(&a.hint), false },
 		{ "Note", buf_cstr(&a.notes), false },
-		{ "To repeat it", json_get_string(details, "command", ""), true },
+		{ "To repeat it", json_text(details, "command"), true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		if (*parts[i].text)
@@ -206,7 +206,7 @@ static void add_table(struct buf *b, const struct student_report *r)
 static char *unreached_text(const struct grade *g)
 {
 	json_t *details = json_loads(g->details, 0, NULL);
-	char *text = xstrdup(json_get_string(details, "unreached", ""));
+	char *text = xstrdup(json_text(details, "unreached"));
 	json_decref(details);
 	return text;
 }
@@ -226,7 +226,7 @@ static void group_unreached(json_t *tests_by_sentence, const struct grade *g)
 {
 	char *text = unreached_text(g);
 	for (char *rest = *text ? text : NULL; rest;) {
-		const char *sentence = strsep(&rest, "\n"), *others = json_get_string(tests_by_sentence, sentence, "");
+		const char *sentence = strsep(&rest, "\n"), *others = json_text(tests_by_sentence, sentence);
 		json_object_set_new(tests_by_sentence, sentence,
 			json_sprintf("%s%s%s/%s", others, *others ? ", " : "", g->lab, g->test));
 	}
@@ -375,7 +375,7 @@ static void withhold_hidden_results(json_t *all, const struct student_report *r,
 	for (const char *const *note = r->notes; *note; note++)
 		if (!strstr(*note, HIDDEN_TEST))
 			add_as_text(&output, "Note", *note, false);
-	if (*json_get_string(all, "output", ""))
+	if (*json_text(all, "output"))
 		json_array_append_new(tests, json_pack("{s:s, s:O, s:s}", "name", "Summary", "output", json_get(all, "output"),
 			"visibility", visibility));
 	json_object_set_new(all, "output", take_string(&output));

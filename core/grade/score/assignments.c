@@ -17,7 +17,7 @@ const char *assignment_lab(const json_t *rubric, const char *name)
 
 const char *assignment_digest(const json_t *rubric, const char *name)
 {
-	return json_get_string(entry(rubric, name), "digest", "");
+	return json_text(entry(rubric, name), "digest");
 }
 
 double assignment_test_points(const json_t *rubric, const char *name, const char *test)
@@ -34,5 +34,5 @@ struct lateness assignment_lateness(const json_t *rubric, const char *who, const
 {
 	const json_t *late = json_get(json_get(json_get(rubric, "lateness"), who), name);
 	return (struct lateness){ .kept = late ? json_number_value(json_get(late, "kept")) : 1,
-		.calculation = json_get_string(late, "calculation", "") };
+		.calculation = json_text(late, "calculation") };
 }

@@ -16,12 +16,12 @@ int given_times_check(const struct course *c, const json_t *times, struct err *e
 {
 	for (size_t i = 0; i < json_array_size(times); i++) {
 		const json_t *entry = json_array_get(times, i);
-		const char *name = json_get_string(entry, "assignment", "");
+		const char *name = json_text(entry, "assignment");
 		long long row = json_get_int(entry, "row", 0);
 		struct timestamp t;
 		if (*name && !course_assignment(c, name))
 			return err_set(e, "row %lld: the course has no assignment \"%s\"", row, name);
-		if (timestamp_parse(json_get_string(entry, "submitted", ""), &t) && !t.has_zone && !c->zone)
+		if (timestamp_parse(json_text(entry, "submitted"), &t) && !t.has_zone && !c->zone)
 			return err_set(e, "row %lld: the time needs an offset such as -05:00, as the course has no `timezone:`",
 				row);
 	}
@@ -85,8 +85,7 @@ static int take_due_date(struct semester *t, const struct attempt *a, json_t *du
 {
 	for (size_t i = 0; json_is_string(due) && i < a->members_n; i++) {
 		const struct student_lab *s = &t->student[a->member[i]].lab[a->lab];
-		bool differs = strcmp(lateness_canvas_due(s), json_string_value(due)) != 0;
-		for (size_t k = 0; differs && k < s->attempts_n; k++) {
+		for (size_t k = 0; k < s->attempts_n; k++) {
 			json_object_set(json_get(s->attempt[k]->entry, "facts"), "due", due);
 			if (ledger_revise(&t->ledger, s->attempt[k]->entry, e) != 0)
 				return -1;
@@ -173,11 +172,11 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 	bool are_new = f;
 	json_t *names = semester_own(t, json_object()), *taken = are_new ? semester_own(t, json_object()) : NULL, *row;
 	for (size_t i = 0; lab < t->labs_n && (row = json_array_get(rows, i)); i++)
-		json_object_set(names, json_get_string(row, "student", ""), row);
+		json_object_set(names, json_text(row, "student"), row);
 	const json_t *found = semester_find_students_again(t, lab, names, e);
 	int rc = found ? 0 : -1;
 	for (size_t i = 0; rc == 0 && (row = json_array_get(rows, i)); i++) {
-		const char *name = json_get_string(row, "student", "");
+		const char *name = json_text(row, "student");
 		const struct student *s = semester_found_student(t, json_get(found, name), 0);
 		struct attempt *a = described_attempt(s, lab);
 		if (are_new && lab < t->labs_n)
@@ -204,7 +203,7 @@ static json_t *rows_for(struct semester *t, const json_t *times, const char *ass
 {
 	json_t *rows = semester_own(t, json_array()), *row;
 	for (size_t i = 0; (row = json_array_get(times, i)); i++)
-		if (strcmp(json_get_string(row, "assignment", ""), assignment) == 0)
+		if (strcmp(json_text(row, "assignment"), assignment) == 0)
 			json_array_append(rows, row);
 	return rows;
 }

@@ -167,7 +167,7 @@ static json_t *holders_by_hash(struct arena *a, const json_t *entries)
 	const char *id;
 	json_object_foreach((json_t *)(uintptr_t)entries, id, entry)
 		for (size_t i = 0; (note = json_array_get(json_get(entry, "notes"), i)); i++) {
-			const char *text = json_get_string(note, "text", "");
+			const char *text = json_text(note, "text");
 			if (json_get_int(note, "kind", 0) == NOTE_FILE && strlen(text) > HASH_DIGITS)
 				json_object_set_nocheck(member(holders, arena_copy(a, (struct slice){ text, HASH_DIGITS }).s), id,
 					note);
@@ -203,7 +203,7 @@ static void add_to_group(json_t *groups, json_t *holders, const json_t *entries)
 	json_object_set(group, "holders", holders);
 	json_object_foreach(holders, id, note)
 		if (group)
-			member(member(group, "files"), json_get_string(note, "text", "") + HASH_DIGITS + 1);
+			member(member(group, "files"), json_text(note, "text") + HASH_DIGITS + 1);
 	buf_done(&ids);
 }
 
@@ -218,7 +218,7 @@ static void describe_group(json_t *sentences, const json_t *group, const json_t 
 	print_names(&text, json_get(group, "holders"), entries);
 	json_object_foreach(json_get(group, "holders"), id, note) {
 		struct buf all = BUF_EMPTY;
-		buf_printf(&all, "%s%s%s", json_get_string(sentences, id, ""), json_get(sentences, id) ? "; " : "",
+		buf_printf(&all, "%s%s%s", json_text(sentences, id), json_get(sentences, id) ? "; " : "",
 			buf_cstr(&text));
 		json_object_set_new(sentences, id, json_string_nocheck(buf_cstr(&all)));
 		buf_done(&all);

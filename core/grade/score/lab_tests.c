@@ -225,10 +225,10 @@ static const char *failure_output(const struct test_runner *r, const json_t *rep
 	const json_t *last = last_run(report);
 	if (!last)
 		return report ? "" : e->text;
-	if (strcmp(json_get_string(last, "verdict", ""), "passed") == 0)
+	if (strcmp(json_text(last, "verdict"), "passed") == 0)
 		return NULL;
-	return arena_printf(&r->in->arena, "%s\n%s", json_get_string(last, "seen", ""),
-		json_get_string(last, "stderr", ""));
+	return arena_printf(&r->in->arena, "%s\n%s", json_text(last, "seen"),
+		json_text(last, "stderr"));
 }
 
 /* The same, but a failure stands only if the machine had enough resources. */
@@ -295,7 +295,7 @@ static void replace_commands(const struct test_runner *r, const struct test *t, 
 
 static void export_replay(const struct test_runner *r, const struct test *t, const json_t *run)
 {
-	const char *run_file = json_get_string(run, "file", "");
+	const char *run_file = json_text(run, "file");
 	const char *page = arena_printf(&r->in->arena, "%s/%s/%s/%s-%s.html", r->job->grading->folder,
 		may_quote(r, t) ? "students" : HIDDEN_FOLDER, r->job->who, r->job->lab->id, t->id);
 	struct err ignored;
@@ -312,7 +312,7 @@ static json_t *cited_rule(const struct test_runner *r, const json_t *run)
 {
 	const struct finding_data finding = finding_data_of(json_get(run, "explanation"), NULL);
 	const char *number = arena_printf(&r->in->arena, "%d", finding.lesson_rule);
-	const char *text = json_get_string(json_get(r->job->grading->lesson_rules, r->job->lab->id), number, "");
+	const char *text = json_text(json_get(r->job->grading->lesson_rules, r->job->lab->id), number);
 	if (finding.lesson_rule)
 		return json_sprintf("Rule %s of %s%s%s", number, r->in->lab, *text ? ": " : "", text);
 	bool of_protocol = finding.property && strcmp(finding.property, PROPERTY_PROTOCOL) == 0;
@@ -353,7 +353,7 @@ static const char *details_of_pass(const struct test_runner *r, const struct sit
 static int check_blame(struct intake *in, const json_t *run, struct err *e)
 {
 	bool started = !json_is_true(json_get(run, "start_failed"));
-	const char *log = json_get_string(run, "stderr", "");
+	const char *log = json_text(run, "stderr");
 	const char *missing = started ? missing_dependency_after_start(in, log) : missing_dependency(in, log);
 	if (missing)
 		return err_set(e, "the program needs a module or a tool that is not available here (%.400s)", missing);
@@ -380,9 +380,9 @@ static int describe_failure(const struct test_runner *r, const struct test *t, c
 		return may_quote(r, t) ? -1 : err_set(e, "in the %s %s, the program lacked a module or a tool, or could not be "
 			"started", kind_of(r->job, t), t->id);
 	x->verdict = json_get_string(run, "verdict", "failed");
-	x->rule = json_get_string(run, "rule", "");
-	x->seen = json_get_string(run, "seen", "");
-	x->next = json_get_string(run, "hint", "");
+	x->rule = json_text(run, "rule");
+	x->seen = json_text(run, "seen");
+	x->next = json_text(run, "hint");
 	x->details = details_of(r, t, run, run);
 	if (r->may_know_hidden && !is_hidden(r->job, t))
 		withhold_output(r, t, run, x);
@@ -416,7 +416,7 @@ static int64_t time_hung(const json_t *run, const char *verdict)
 
 static bool is_unsafe(const json_t *run)
 {
-	return strcmp(json_get_string(run, "kind", ""), "safety") == 0;
+	return strcmp(json_text(run, "kind"), "safety") == 0;
 }
 
 /* Keeps the first safety violation, or else the first failure, with the faults that it depends on. */
@@ -446,7 +446,7 @@ static int count_runs(struct test_runner *r, const json_t *report, struct grade 
 	const char *verdict = "";
 	for (size_t i = 0; i < json_array_size(runs); i++) {
 		run = json_array_get(runs, i);
-		verdict = json_get_string(run, "verdict", "");
+		verdict = json_text(run, "verdict");
 		if (flag_unconfirmed(r, run, e) != 0)
 			return -1;
 		x->seeds++;
@@ -467,14 +467,14 @@ static int count_runs(struct test_runner *r, const json_t *report, struct grade 
 /* A notice explains a change of fabric, and can name the node's files or threads. */
 static int flag_notice(const struct test_runner *r, const struct test *t, const json_t *report, struct err *e)
 {
-	const char *notice = json_get_string(report, "notice", "");
+	const char *notice = json_text(report, "notice");
 	return !*notice ? 0 : flag(r->job, may_quote(r, t) ? notice :
 		arena_printf(&r->in->arena, "a %s did not run in virtual time", kind_of(r->job, t)), e);
 }
 
 static bool ran_on_sim(const json_t *report)
 {
-	return strcmp(json_get_string(report, "fabric", ""), "sim") == 0;
+	return strcmp(json_text(report, "fabric"), "sim") == 0;
 }
 
 /* The last run has no verdict because of a measured delay or suspension, or a timeout with an unknown cause. */
@@ -500,12 +500,12 @@ static bool deserves_retry(const struct test_runner *r, const json_t *report)
 static int check_machine(const struct test_runner *r, const struct test *t, const json_t *report, struct err *e)
 {
 	const json_t *run = last_run(report), *rubric = r->job->grading->rubric;
-	const char *why = json_get_string(run, "seen", ""), *lab = r->job->lab->id;
+	const char *why = json_text(run, "seen"), *lab = r->job->lab->id;
 	if (was_machine_slow(report))
 		return err_set(e, MACHINE_ERROR "the machine was too slow for the %s %s/%s (%.200s). Grade again when it is "
 			"less busy", kind_of(r->job, t), lab, t->id, may_quote(r, t) ? why : "no verdict");
 	struct grade x = new_grade(r->job, t, "unknown");
-	x.rule = json_get_string(run, "rule", "");
+	x.rule = json_text(run, "rule");
 	rubric_apply(rubric, NULL, &x, 1);
 	if (!results_are_unreliable(&x, 1, lab, gradebook_build(), json_get(rubric, "regrades")))
 		return 0;

@@ -59,7 +59,7 @@ static int64_t read_instant(struct semester *t, const json_t *record, const char
 static struct submission_time time_of(struct semester *t, const struct attempt *a)
 {
 	const json_t *record = json_object_size(a->given) ? a->given : a->time, *late = json_get(record, "canvas_late");
-	const char *source = json_get_string(record, "source", "");
+	const char *source = json_text(record, "source");
 	if (json_get(record, "seconds"))
 		return (struct submission_time){ TIME_SECONDS_LATE, json_get_int(record, "seconds", 0), source };
 	if (json_get(record, "days"))
@@ -72,19 +72,15 @@ static struct submission_time time_of(struct semester *t, const struct attempt *
 
 /* --- extensions --- */
 
-static bool has_submitted(const struct semester *t, size_t lab, const json_t *students)
-{
-	return json_array_size(students) && semester_found_student(t, students, 0)->lab[lab].attempts_n;
-}
-
 bool lateness_check_name(struct semester *t, size_t lab, const json_t *found, const char *name, const char *where)
 {
-	bool submitted = has_submitted(t, lab, json_get(found, name));
-	bool is_student = json_array_size(json_get(found, name)) || json_is_false(json_get(found, name));
+	const json_t *students = json_get(found, name);
+	bool submitted = json_array_size(students) && semester_found_student(t, students, 0)->lab[lab].attempts_n;
+	bool is_student = json_array_size(students) || json_is_false(students);
 	if (submitted || !t->lab[lab].named)
 		return submitted;
 	warning_add(t->warnings, "%s%s: \"%s\" matches %s, so it has no effect on %s%s", is_student ? NOTICE : "", where,
-		name, json_is_null(json_get(found, name)) ? "several submissions" : "no submission", t->lab[lab].name,
+		name, json_is_null(students) ? "several submissions" : "no submission", t->lab[lab].name,
 		is_student ? "" : ". If that student has submitted, write their name or ID as term.csv has it");
 	return false;
 }
@@ -168,7 +164,8 @@ static void narrow_class_date(struct semester *t, size_t lab)
 		}
 }
 
-const char *lateness_canvas_due(const struct student_lab *s)
+/* The extension that --times has read from Canvas, also for anonymous work, which has no roster row; or "". */
+static const char *extension_from_times(const struct student_lab *s)
 {
 	const char *due = "";
 	const json_t *entry;
@@ -183,7 +180,7 @@ static void take_platform_dates(struct semester *t, size_t lab)
 	for (struct student *s = t->student; s < t->student + t->students_n; s++) {
 		const struct student_lab *in = &s->lab[lab];
 		take_dates(t, lab, s, in->roster_row, json_get(in->roster_row, "moodle_id") ? TIME_MOODLE : TIME_CANVAS);
-		take_dates(t, lab, s, semester_own(t, json_pack("{s:s}", "extension", lateness_canvas_due(in))), TIME_CANVAS);
+		take_dates(t, lab, s, semester_own(t, json_pack("{s:s}", "extension", extension_from_times(in))), TIME_CANVAS);
 		if (in->attempts_n)
 			take_dates(t, lab, s, json_get(attempt_latest(in)->identity, "dates"), TIME_GRADESCOPE);
 	}
@@ -207,9 +204,7 @@ static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 	const char *name;
 	struct student *s;
 	json_object_foreach(found, name, students) {
-		if (!has_submitted(t, lab, students) && t->lab[lab].named)
-			warning_add(t->warnings, "the rubric lists \"%s\" as late, but that name matches %s; nothing was deducted",
-				name, json_is_null(students) ? "several submissions" : "no submission");
+		lateness_check_name(t, lab, found, name, "the rubric's late.days");
 		for (size_t i = 0; (s = semester_found_student(t, students, i)); i++) {
 			struct student_lab *in = &s->lab[lab];
 			in->has_late_days = true;
@@ -283,7 +278,7 @@ json_t *lateness_of(struct semester *t, const struct student_lab *s, const struc
 json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, struct attempt a, json_t *times)
 {
 	bool has_time = json_get(times, "submitted") || json_get(times, "days");
-	if (has_time && strcmp(json_get_string(a.given, "source", ""), TIME_CANVAS) == 0) {
+	if (has_time && strcmp(json_text(a.given, "source"), TIME_CANVAS) == 0) {
 		a.given = times;
 		a.submitted = time_of(t, &a);
 	}

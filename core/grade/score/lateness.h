@@ -39,8 +39,6 @@ void lateness_warn(struct semester *);
 json_t *lateness_of(struct semester *, const struct student_lab *, const struct attempt *);
 /* The due date of a student who has not submitted, without their teammates' extensions. Needs a course. */
 struct course_time lateness_own_due(struct semester *, size_t lab, const struct student_lab *);
-/* The extension that --times has read from Canvas for the student, or "". */
-const char *lateness_canvas_due(const struct student_lab *);
 /* lateness_of an attempt, if --times had just read this from Canvas (canvas_times_of). A time from another
  * source stays. */
 json_t *lateness_by_canvas(struct semester *, const struct student_lab *, struct attempt, json_t *times);

@@ -7,7 +7,7 @@ bool item_is_test(const char *item)
 
 bool regrade_drops(const json_t *row)
 {
-	return strcmp(json_get_string(row, "regrade", ""), "dropped") == 0;
+	return strcmp(json_text(row, "regrade"), "dropped") == 0;
 }
 
 void regrade_print(struct buf *b, const json_t *row)

@@ -60,10 +60,10 @@ static int find_labs(struct semester *t, struct err *e)
 	const char *name;
 	int rc = adjustments ? 0 : -1;
 	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
-		json_object_set_new(names, json_get_string(value, "lab", ""), json_true());
+		json_object_set_new(names, json_text(value, "lab"), json_true());
 	json_object_foreach(adjustments, name, value)
 		if (json_array_size(json_get(value, "rows")))
-			json_object_set_new(names, json_get_string(value, "lab", ""), json_true());
+			json_object_set_new(names, json_text(value, "lab"), json_true());
 	json_object_update(names, semester_own(t, json_deep_copy(t->named)));
 	for (size_t i = 0; t->course && i < t->course->n && rc == 0; i++)
 		if (json_get(names, t->course->assignments[i].name))
@@ -120,7 +120,7 @@ int semester_store_rubric(struct semester *t, json_t *rubric, const char *path, 
 				"path", json_string_nocheck(path ? path : ""), "default", is_default), e);
 		else if (path && !json_equal(rubric, json_get(before, "rubric")))
 			warning_add(t->warnings, "%s keeps the rubric that --rubric %s gave it; to replace that, pass --rubric %s",
-				lab->name, json_get_string(before, "path", ""), path);
+				lab->name, json_text(before, "path"), path);
 	}
 	return rc == 0 ? load_rubrics(t, e) : -1;
 }
@@ -131,7 +131,7 @@ static void mark_entries(struct semester *t)
 	json_t *seen = json_object();
 	for (size_t i = json_array_size(t->entries); i-- > 0;) {
 		json_t *entry = json_array_get(t->entries, i);
-		const char *who = json_get_string(entry, "who", ""), *lab = json_get_string(entry, "lab", "");
+		const char *who = json_text(entry, "who"), *lab = json_text(entry, "lab");
 		const char *key = arena_printf(&t->arena, "%s/%s", lab, who);
 		json_object_set_new(entry, "position", json_integer((json_int_t)i));
 		if (json_get(seen, key))

@@ -56,7 +56,7 @@ const struct attempt *attempt_latest(const struct student_lab *s)
 
 const char *attempt_id(const struct attempt *a)
 {
-	return json_get_string(json_array_get(a->entries, 0), "id", "");
+	return json_text(json_array_get(a->entries, 0), "id");
 }
 
 int attempt_number(const struct student_lab *s, const struct attempt *a)
@@ -135,8 +135,8 @@ static void add_rosters(struct semester *t)
 static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
 {
 	json_t *facts = json_get(entry, "facts"), *identity = json_get(facts, "identity");
-	struct attempt a = { .lab = lab, .entry = entry, .who = json_get_string(entry, "who", ""),
-		.problem = json_get_string(entry, "problem", ""), .identity = identity, .time = json_get(facts, "time"),
+	struct attempt a = { .lab = lab, .entry = entry, .who = json_text(entry, "who"),
+		.problem = json_text(entry, "problem"), .identity = identity, .time = json_get(facts, "time"),
 		.people = json_get(json_get(facts, "people") ? facts : identity, "people"), .given = json_get(facts, "given"),
 		.current = json_get(entry, "current") };
 	a.stale = !*a.problem &&
@@ -153,7 +153,7 @@ static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
 
 static bool has_worksheet_time(const struct attempt *a)
 {
-	return seconds_of(a->time) && strcmp(json_get_string(a->time, "source", ""), TIME_MOODLE) == 0;
+	return seconds_of(a->time) && strcmp(json_text(a->time, "source"), TIME_MOODLE) == 0;
 }
 
 /* A worksheet from an earlier run, or from another download, says nothing about these files. */
@@ -319,7 +319,7 @@ void semester_attempts_find(struct semester *t)
 	student_joins_prepare(t);
 	add_rosters(t); /* first, because a row links IDs that no submission has together */
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
-		size_t lab = semester_lab_named(t, json_get_string(entry, "lab", ""));
+		size_t lab = semester_lab_named(t, json_text(entry, "lab"));
 		if (lab < t->labs_n)
 			add_entry(t, related, entry, lab);
 	}

@@ -195,7 +195,7 @@ static bool is_settled(const json_t *entry)
 
 static bool is_of(const json_t *entry, const struct semester_lab *lab)
 {
-	return strcmp(json_get_string(entry, "lab", ""), lab->name) == 0;
+	return strcmp(json_text(entry, "lab"), lab->name) == 0;
 }
 
 /* Copies the identities of the lab's submissions, as their downloads gave them. */
@@ -213,7 +213,7 @@ static json_t *identities_of(const struct semester *t, const struct semester_lab
 			json_object_set_new(identity, "earlier", json_true());
 		if (is_settled(entry))
 			json_object_set_new(identity, "settled", json_true());
-		json_object_set_new_nocheck(identities, json_get_string(entry, "who", ""), identity);
+		json_object_set_new_nocheck(identities, json_text(entry, "who"), identity);
 	}
 	return identities;
 }
@@ -248,7 +248,7 @@ static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json
 		warning_add(t->warnings, "%s%s", prefix, json_string_value(json_array_get(warnings, i)));
 	for (size_t i = 0; lab->roster && rc == 0 && (entry = json_array_get(t->entries, i)); i++)
 		if (is_of(entry, lab))
-			rc = complete_entry(t, entry, json_get(identities, json_get_string(entry, "who", "")), e);
+			rc = complete_entry(t, entry, json_get(identities, json_text(entry, "who")), e);
 	json_decref(identities);
 	return rc;
 }

@@ -16,7 +16,7 @@ static int forget_in_entry(struct semester *t, json_t *entry, const char *kinds,
 	if (word_in("roster", kinds)) {
 		json_object_del(facts, "people");
 		json_object_del(facts, "duplicate");
-		if (strcmp(json_get_string(json_get(facts, "time"), "source", ""), TIME_MOODLE) == 0)
+		if (strcmp(json_text(json_get(facts, "time"), "source"), TIME_MOODLE) == 0)
 			json_object_del(facts, "time");
 	}
 	return ledger_revise(&t->ledger, entry, e);
@@ -29,7 +29,7 @@ static int forget(struct semester *t, const char *lab, const char *kinds, struct
 		"WHERE instr(lower(?2), kind) AND instr(key || ' ', ?1 || ' ') = 1", SQL_TEXTS(lab, kinds), e);
 	json_t *entry;
 	for (size_t i = 0; rc == 0 && (entry = json_array_get(t->entries, i)); i++)
-		if (strcmp(json_get_string(entry, "lab", ""), lab) == 0)
+		if (strcmp(json_text(entry, "lab"), lab) == 0)
 			rc = forget_in_entry(t, entry, kinds, e);
 	return rc;
 }
@@ -37,7 +37,7 @@ static int forget(struct semester *t, const char *lab, const char *kinds, struct
 static bool any_row_lacks(const json_t *rows, const char *field)
 {
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		if (!*json_get_string(json_array_get(rows, i), field, ""))
+		if (!*json_text(json_array_get(rows, i), field))
 			return true;
 	return false;
 }
@@ -86,7 +86,7 @@ static void reopen_entries(struct semester *t)
 {
 	json_t *entry;
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
-		if (strcmp(json_get_string(entry, "run", ""), t->ledger.run) == 0) {
+		if (strcmp(json_text(entry, "run"), t->ledger.run) == 0) {
 			json_object_set_new(entry, "problem", json_string(GRADING_UNFINISHED));
 			json_object_set_new(entry, "digest", json_string(""));
 		}
@@ -149,7 +149,7 @@ static json_t *interim_lateness(struct semester *t, const struct attempt *a, jso
 		double kept = late_share(member_lateness(t, a, i, of_submission));
 		if (kept != late_share(late))
 			json_object_set_new(late, "summary", json_sprintf("%s; %g%% deducted for %s",
-				json_get_string(late, "summary", ""), grade_round(100 * (1 - kept)),
+				json_text(late, "summary"), grade_round(100 * (1 - kept)),
 				semester_student_label(t, &t->student[a->member[i]])));
 	}
 	return late;

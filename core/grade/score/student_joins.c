@@ -57,10 +57,10 @@ static void note_number(struct semester *t, json_t *seen, const char *lab, const
 	const json_t *other;
 	if (!json_get(seen, key))
 		json_object_set_new_nocheck(seen, key, json_array());
-	bool in_roster = strcmp(json_get_string(json_array_get(json_get(seen, key), 0), "source", ""), ROSTER) == 0;
+	bool in_roster = strcmp(json_text(json_array_get(json_get(seen, key), 0), "source"), ROSTER) == 0;
 	for (size_t i = 0; (other = json_array_get(json_get(seen, key), i)); i++) {
 		const json_t *record = json_get(other, "person");
-		bool together = strcmp(json_get_string(other, "source", ""), source) == 0;
+		bool together = strcmp(json_text(other, "source"), source) == 0;
 		bool unrelated = !in_roster && !names_share_word(person_get(person, "name"), person_get(record, "name"));
 		if (people_differ_despite_number(person, record) && (together || unrelated))
 			person_index_distrust_number(&t->index, person);
@@ -80,7 +80,7 @@ static void distrust_shared_numbers(struct semester *t)
 		const json_t *facts = json_get(entry, "facts");
 		for (size_t k = 0; (row = identity_person(json_get(facts, "people") ? facts : json_get(facts, "identity"), k));
 			k++)
-			note_number(t, seen, json_get_string(entry, "lab", ""), json_get_string(entry, "run", ""), row);
+			note_number(t, seen, json_text(entry, "lab"), json_text(entry, "run"), row);
 	}
 	json_decref(seen);
 }

@@ -2,6 +2,7 @@
 
 #include "identity.h"
 #include "lateness.h"
+#include "moodle_worksheet.h"
 #include "person_name.h"
 #include "semester_attempts.h"
 #include "semester_teams.h"
@@ -121,7 +122,7 @@ static bool moves_work(const struct comparison *c, const json_t *row)
 static void copy_field(json_t *row, const json_t *source, const char *field)
 {
 	json_object_del(row, field);
-	person_set(row, field, person_get(source, field));
+	json_object_set(row, field, json_get(source, field));
 }
 
 /* Moodle shows a group's time in the row of each current member. */
@@ -136,6 +137,7 @@ static json_t *with_earlier_team(const struct comparison *c, json_t *row)
 		if (strcmp(team_key(c, other), team_key(c, earlier)) == 0)
 			dated = other;
 	copy_field(kept, dated, "submitted");
+	copy_field(kept, dated, MOODLE_DELAY);
 	person_set(kept, KEPT_TEAM, "yes");
 	return kept;
 }

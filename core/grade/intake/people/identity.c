@@ -26,7 +26,7 @@ json_t *identity_person(const json_t *identity, size_t index)
 
 const char *person_get(const json_t *person, const char *field)
 {
-	return json_get_string(person, field, "");
+	return json_text(person, field);
 }
 
 const char *person_login(const json_t *person)

@@ -103,7 +103,7 @@ void submission_names_restore(struct class *c, const json_t *origins)
 	for (size_t i = 0; i < c->n; i++) {
 		const char *who = c->one[i].work.who;
 		const json_t *origin = json_get(origins, who);
-		const char *name = json_get_string(origin, "who", "");
+		const char *name = json_text(origin, "who");
 		if (!origin || !json_get(identity_person(json_get(c->identities, who), 0), "folder") ||
 		    (strcmp(name, who) != 0 && json_get(c->identities, name)))
 			continue;

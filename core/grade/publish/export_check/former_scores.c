@@ -18,14 +18,14 @@ const json_t *former_scores_find(struct semester *t, size_t only_lab, struct err
 	json_int_t order = 0;
 	json_t *former = semester_own(t, json_object());
 	for (size_t i = 0; (change = json_array_get(log, i)); i++) {
-		size_t lab = semester_lab_named(t, json_get_string(change, "lab", ""));
+		size_t lab = semester_lab_named(t, json_text(change, "lab"));
 		size_t student = !ledger_parse_member(change, "person") ? PERSON_NONE :
 			person_index_find(&t->index, json_get(change, "person"));
 		if (student == PERSON_NONE || lab == t->labs_n || !t->lab[lab].named ||
 		    (only_lab < t->labs_n && lab != only_lab))
 			continue;
 		for (size_t side = 0; side < ARRAY_LEN(sides); side++) {
-			const char *text = json_get_string(change, sides[side], "");
+			const char *text = json_text(change, sides[side]);
 			double *own = &points[student * t->labs_n], total = 0;
 			char *end;
 			own[lab] = strtod(text, &end);

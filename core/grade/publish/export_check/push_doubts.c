@@ -54,7 +54,7 @@ static bool other_assignment(struct push_plan *p, const struct push_target *t, s
 static bool not_in_points(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	(void)t;
-	const char *type = json_get_string(p->assignment.settings, "grading_type", "");
+	const char *type = json_text(p->assignment.settings, "grading_type");
 	d->problem = "the assignment in Canvas is not graded in points";
 	return strcmp(type, "pass_fail") == 0 || strcmp(type, "not_graded") == 0;
 }
@@ -262,7 +262,7 @@ static bool changed_score(struct push_plan *p, const struct push_target *t, stru
 	double now = canvas_submission_score(t->submission);
 	d->problem = "someone has entered or changed scores in Canvas";
 	d->facts[0] = integer(p, t->user);
-	d->facts[1] = json_get_string(t->submission, "graded_at", "");
+	d->facts[1] = json_text(t->submission, "graded_at");
 	d->facts[2] = d->ends_with_score = number(p, grade_round(now));
 	d->facts[3] = number(p, t->points);
 	d->former[0] = isnan(now) ? "deleted" : d->facts[2];

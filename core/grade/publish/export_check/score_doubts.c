@@ -124,6 +124,17 @@ static bool late_in_canvas(const struct score_case *c, struct doubt *d)
 		!(c->canvas && (c->canvas->deducts > 0 || push_plan_shows_on_time(c->canvas, c->row, c->in)));
 }
 
+/* Without a course there is no --times, and the rubric has the late days. */
+static bool late_without_course(const struct score_case *c, struct doubt *d)
+{
+	return !c->term->course && late_in_canvas(c, d);
+}
+
+static bool late_with_course(const struct score_case *c, struct doubt *d)
+{
+	return c->term->course && late_in_canvas(c, d);
+}
+
 static bool borrowed_time(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "a submission has new files, but still the time of its earlier attempt";
@@ -500,9 +511,10 @@ const struct score_rule score_rules[] = {
 	  "--times FILE", "If all of it was on time", .code = "unknown-time" } },
 	{ changed_after_deadline, RULE_LATENESS, { "Give their times or days late", "--times FILE", "To deduct nothing",
 	  .code = "changed-after-deadline" } },
-	{ late_in_canvas, RULE_LATENESS, { "Pass the download again with --times URL, or give their times with --times "
-	  "FILE. Without a course, add their days to late.days in the rubric.", .confirm = "To deduct nothing here",
-	  .code = "late-in-canvas" } },
+	{ late_with_course, RULE_LATENESS, { "Pass the download again with --times URL, or give their times or days late",
+	  "--times FILE", "To deduct nothing here", .code = "late-in-canvas" } },
+	{ late_without_course, RULE_LATENESS, { "Add their days to late.days in the rubric.",
+	  .confirm = "To deduct nothing here", .code = "late-in-canvas" } },
 	{ borrowed_time, RULE_LATENESS, { "Pass the download again with a current --times or Moodle worksheet.",
 	  .confirm = KEEP, .code = "old-time" } },
 	{ rounded_time, RULE_LATENESS, { "Read it again", "DOWNLOAD --times URL", KEEP, .code = "rounded-time" } },

@@ -78,12 +78,12 @@ static json_t *people_in_row(const json_t *row, const json_t *identity)
 static int enter_attempt(const struct ledger *l, json_t *row, const json_t *identities, const json_t *table,
 	struct err *e)
 {
-	const char *who = json_get_string(row, "who", ""), *lab = json_get_string(row, "lab", "");
+	const char *who = json_text(row, "who"), *lab = json_text(row, "lab");
 	json_t *facts = json_pack("{s:O*, s:o*}", "identity", json_get(identities, who), "people",
 		people_in_row(json_get(table, who), json_get(identities, who)));
 	if (ledger_parse_member(row, "time")) {
 		json_t *time = json_get(row, "time");
-		json_object_set(facts, strcmp(json_get_string(time, "source", ""), TIME_INSTRUCTOR) == 0 ? "given" : "time",
+		json_object_set(facts, strcmp(json_text(time, "source"), TIME_INSTRUCTOR) == 0 ? "given" : "time",
 			time);
 	}
 	int rc = ledger_open_entry(l, who, lab, "", facts, e);
@@ -131,27 +131,27 @@ static int enter_scores(const struct ledger *l, json_t *table, json_t *warnings,
 /* Format 3 opened a run's entries within a moment. Formats 1 and 2 have no sources, and count as one run. */
 static bool continues_run(struct arena *a, const json_t *last, const json_t *entry)
 {
-	const char *source = json_get_string(entry, "source", ""), *last_source = json_get_string(last, "source", "");
+	const char *source = json_text(entry, "source"), *last_source = json_text(last, "source");
 	double gap_s = json_number_value(json_get(entry, "at_s")) - json_number_value(json_get(last, "at_s"));
-	return last && !json_get(json_get(last, "seen"), json_get_string(entry, "who", "")) &&
+	return last && !json_get(json_get(last, "seen"), json_text(entry, "who")) &&
 		(!*source || gap_s < 1) && strcmp(path_parent(a, source), path_parent(a, last_source)) == 0;
 }
 
 /* The ids of these runs follow from their contents, so that copies of an old gradebook agree on them. */
 static int adopt_entry(const struct ledger *l, struct arena *a, json_t *entry, json_t *last_by_lab, struct err *e)
 {
-	const char *lab = json_get_string(entry, "lab", ""), *source = json_get_string(entry, "source", "");
+	const char *lab = json_text(entry, "lab"), *source = json_text(entry, "source");
 	const json_t *last = json_get(last_by_lab, lab);
 	bool continues = continues_run(a, last, entry);
 	json_object_set(entry, "run", continues ? json_get(last, "run") : json_get(entry, "id"));
 	json_object_set_new(entry, "seen", continues ? json_incref(json_get(last, "seen")) : json_object());
-	json_object_set_new_nocheck(json_get(entry, "seen"), json_get_string(entry, "who", ""), json_true());
+	json_object_set_new_nocheck(json_get(entry, "seen"), json_text(entry, "who"), json_true());
 	json_object_set_nocheck(last_by_lab, lab, entry);
 	const char *download = path_is_archive(source) ? source : path_parent(a, source);
 	return gradebook_run(l->book, "INSERT OR IGNORE INTO runs SELECT ?2, 0, recorded, '', ?3, '{}', NULL, NULL "
 		"FROM ledger WHERE id = ?1;"
 		"UPDATE ledger SET run = ?2, original = facts, position = " LAST_POSITION " + 1 WHERE id = ?1",
-		SQL_TEXTS(json_get_string(entry, "id", ""), json_get_string(entry, "run", ""),
+		SQL_TEXTS(json_text(entry, "id"), json_text(entry, "run"),
 		arena_printf(a, "%s --labs %s", *download ? path_name(download) : "(submissions)", lab)), e);
 }
 
@@ -188,7 +188,7 @@ static int drop_unfinished_merge(const struct ledger *l, struct err *e)
 	for (size_t i = 0; i < json_array_size(runs) && rc == 0; i++)
 		rc = gradebook_run(l->book, "DELETE FROM ledger WHERE run = ?1 AND position IS NULL; DELETE FROM changes WHERE "
 			"run = ?1; DELETE FROM runs WHERE id = ?1",
-			SQL_TEXTS(json_get_string(json_array_get(runs, i), "id", "")), e);
+			SQL_TEXTS(json_text(json_array_get(runs, i), "id")), e);
 	if (rc == 0 && json_array_size(runs) && !(stale = ledger_drop_stale_results(l, e)))
 		rc = -1;
 	if (rc == 0 && stale)

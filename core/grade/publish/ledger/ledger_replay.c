@@ -40,7 +40,7 @@ static json_t *download_of(const struct ledger *l, struct err *e)
 	json_t *rows = gradebook_select(l->book, "SELECT who FROM ledger WHERE run = ?1", SQL_TEXTS(l->run), e);
 	json_t *download = rows ? json_object() : NULL;
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		json_object_set_new_nocheck(download, json_get_string(json_array_get(rows, i), "who", ""), json_true());
+		json_object_set_new_nocheck(download, json_text(json_array_get(rows, i), "who"), json_true());
 	json_decref(rows);
 	return download;
 }
@@ -66,7 +66,7 @@ static int repeat_update(struct semester *t, const json_t *inputs, struct err *e
 
 static int repeat_fact(struct semester *t, const json_t *fact, struct err *e)
 {
-	const char *kind = json_get_string(fact, "kind", ""), *key = json_get_string(fact, "key", "");
+	const char *kind = json_text(fact, "kind"), *key = json_text(fact, "key");
 	json_t *value = json_get(fact, "value");
 	if (json_is_array(value) && strcmp(kind, "roster") == 0)
 		return semester_rosters_add(&t->ledger, key, value, t->warnings, e);
@@ -77,7 +77,7 @@ static int repeat_run(const struct semester *like, const json_t *run, struct err
 {
 	struct semester t = semester_quiet_copy(like);
 	const json_t *inputs = json_get(run, "inputs"), *facts = json_get(inputs, "facts");
-	snprintf(t.ledger.run, sizeof t.ledger.run, "%s", json_get_string(run, "id", ""));
+	snprintf(t.ledger.run, sizeof t.ledger.run, "%s", json_text(run, "id"));
 	int rc = gradebook_run(t.ledger.book, ENTER, SQL_TEXTS(t.ledger.run), e);
 	if (rc == 0 && json_get(inputs, "labs"))
 		rc = repeat_update(&t, inputs, e);
@@ -204,7 +204,7 @@ json_t *ledger_drop_stale_results(const struct ledger *l, struct err *e)
 	for (size_t i = 0; (row = json_array_get(stale, i)); i++)
 		if (gradebook_run(l->book, "DELETE FROM grades" OF_LAB "; DELETE FROM notes" OF_LAB ";"
 		    "DELETE FROM attempts" OF_LAB "; DELETE FROM marks WHERE who = ?1 || '/' || ?2",
-		    SQL_TEXTS(json_get_string(row, "who", ""), json_get_string(row, "lab", "")), e) != 0) {
+		    SQL_TEXTS(json_text(row, "who"), json_text(row, "lab")), e) != 0) {
 			json_decref(stale);
 			return NULL;
 		}
