@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "records.h"
 #include "shorten.h"
 
 enum { MESSAGE_BYTES = 300 };
@@ -33,7 +34,7 @@ static bool belongs_to(const json_t *submission, const char *field, const char *
 {
 	int64_t user = 0;
 	if (strcmp(field, "user_id") != 0)
-		return strcmp(json_text(submission, field), id) == 0;
+		return record_has(submission, field, id);
 	return slice_int(slice_of(id + strspn(id, "0")), &user) && user == canvas_id(submission, "user_id");
 }
 

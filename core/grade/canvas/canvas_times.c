@@ -6,6 +6,7 @@
 #include "file_list.h"
 #include "identity.h"
 #include "lateness.h"
+#include "records.h"
 #include "timestamp.h"
 
 enum { DAYS_MAX = 10000 };
@@ -53,7 +54,7 @@ static bool lacks_due_date(const struct canvas_assignment *a, const json_t *subm
 
 bool canvas_is_never_due(const struct canvas_assignment *a, const json_t *submission)
 {
-	return lacks_due_date(a, submission) || strcmp(json_text(submission, "late_policy_status"), "extended") == 0;
+	return lacks_due_date(a, submission) || record_has(submission, "late_policy_status", "extended");
 }
 
 /* A grader can set an attempt's status. -1 if the time decides. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "identity.h"
+#include "records.h"
 
 enum { NAMES_SHOWN = 6, SCHEME_MIN = 4 };
 
@@ -88,7 +89,7 @@ static json_t *group(json_t *identities, const struct student_name *names)
 	size_t n = json_object_size(identities);
 	bool attempts = counters_are_attempts(names, n);
 	for (size_t i = 0; i < n; i++)
-		json_object_set_new_nocheck(whole, names[i].text, json_true());
+		keys_add(whole, names[i].text);
 	for (void *i = json_object_iter(identities); i; i = json_object_iter_next(identities, i), names++) {
 		char *stem = xasprintf("%.*s", (int)names->stem, names->text);
 		const char *key = attempts || json_get(whole, stem) ? stem : names->text;

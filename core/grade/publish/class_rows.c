@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "identity.h"
+#include "records.h"
 #include "semester_scores.h"
 
 enum { NAME_BYTES_MAX = 200 };
@@ -53,7 +54,7 @@ static const char *unique_name(struct semester *t, const struct student *s, cons
 	const char *name = base;
 	for (int n = 2; json_get(taken, name); n++)
 		name = arena_printf(&t->arena, "%s (%d)", base, n);
-	json_object_set_new_nocheck(taken, name, json_true());
+	keys_add(taken, name);
 	return name;
 }
 

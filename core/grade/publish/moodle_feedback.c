@@ -8,6 +8,7 @@
 #include "moodle_worksheet.h"
 #include "person_name.h"
 #include "platform.h"
+#include "records.h"
 #include "student_pages.h"
 
 struct feedback {
@@ -86,7 +87,7 @@ static int add_group_page(struct feedback *f, const struct student_result *row, 
 	json_t *title = semester_own(t, json_object());
 	if (!*group || json_get(f->groups, group)) /* without a group, the roster's warning names the student */
 		return 0;
-	json_object_set_new_nocheck(f->groups, group, json_true());
+	keys_add(f->groups, group);
 	person_set(title, "name", group);
 	if (strcmp(number, MOODLE_DEFAULT_GROUP) == 0)
 		problem = "it has no number in Moodle";
@@ -94,10 +95,10 @@ static int add_group_page(struct feedback *f, const struct student_result *row, 
 		problem = "only Moodle's download has a group's number, and its work did not come from there";
 	for (const struct student *s = t->student; !problem && s < t->student + t->students_n; s++) {
 		const json_t *in_sheet = s->lab[lab].roster_row;
-		if (strcmp(person_get(in_sheet, "group"), group) == 0) {
+		if (record_has(in_sheet, "group", group)) {
 			if (!shares_page(f->results, row, s, title))
 				problem = "Moodle gives one page to all members, but theirs differ";
-		} else if (strcmp(person_get(in_sheet, "moodle_id"), number) == 0) {
+		} else if (record_has(in_sheet, "moodle_id", number)) {
 			return err_set(e, "%s is the number of the group \"%.80s\", and of a participant outside it. Releases of "
 				"Moodle differ in who would get the page. Hand out the pages in students/ yourself", number, group);
 		}

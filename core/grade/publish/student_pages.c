@@ -8,6 +8,7 @@
 #include "encoding.h"
 #include "forms.h"
 #include "identity.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
@@ -196,12 +197,12 @@ int student_feedback_page(const struct class_results *r, const struct student_re
 
 static int remove_outdated(struct semester *t, json_t *names, struct err *e)
 {
-	json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
+	json_t *local = semester_facts(t, FACT_LOCAL, e);
 	json_t *former = semester_own(t, json_object()), *value;
 	const char *name;
 	json_object_update(former, json_get(local, "pages"));
 	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
-		json_object_set_new_nocheck(former, json_text(value, "who"), json_true());
+		keys_add(former, json_text(value, "who"));
 	json_object_foreach(former, name, value)
 		if (!json_get(names, name) && *name && *name != '.' && !strchr(name, '/'))
 			remove_files(t, name, STUDENT_FILES, &t->arena);
@@ -212,7 +213,7 @@ int student_pages_write(const struct class_results *r, struct err *e)
 {
 	json_t *names = semester_own(r->term, json_object());
 	for (size_t i = 0; i < r->n; i++)
-		json_object_set_new_nocheck(names, r->student[i].who, json_true());
+		keys_add(names, r->student[i].who);
 	int rc = remove_outdated(r->term, names, e);
 	for (size_t i = 0; i < r->n && rc == 0; i++) {
 		struct arena a;

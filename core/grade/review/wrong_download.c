@@ -6,10 +6,11 @@
 
 #include "identity.h"
 #include "platform.h"
+#include "records.h"
 
 static const json_t *identity_of(const json_t *entry)
 {
-	return json_get(json_get(entry, "facts"), "identity");
+	return entry_fact(entry, "identity");
 }
 
 /* These platforms give each upload, or each assignment's participant, a number of its own. */
@@ -22,7 +23,7 @@ static bool is_numbered(const json_t *identity)
 static bool same_upload(const json_t *a, const json_t *b)
 {
 	return is_numbered(identity_of(a)) ? json_equal(identity_of(a), identity_of(b)) :
-		strcmp(json_text(a, "source"), json_text(b, "source")) == 0;
+		record_has(a, "source", json_text(b, "source"));
 }
 
 /* The digest of the tests follows a "+". */
@@ -47,7 +48,7 @@ static long long last_upload(struct semester *t, const json_t *entry)
 
 static bool has_given_time(const json_t *entry)
 {
-	return json_get(json_get(json_get(entry, "facts"), "given"), "submitted");
+	return json_get(entry_fact(entry, "given"), "submitted");
 }
 
 /* What earlier runs graded under one submission's name. */
@@ -62,7 +63,7 @@ static struct history history_of(struct semester *t, const json_t *entry, const 
 	struct history h = { 0 };
 	const json_t *old;
 	for (size_t i = 0; (old = json_array_get(earlier, i)); i++) {
-		bool here = strcmp(json_text(old, "lab"), json_text(entry, "lab")) == 0;
+		bool here = record_has(old, "lab", json_text(entry, "lab"));
 		h.same_here |= here && same(entry, old);
 		h.other_here |= here && !same(entry, old);
 		bool has_known_order = has_given_time(entry) && has_given_time(old);
@@ -89,7 +90,7 @@ static struct tally count_lab(struct semester *t, const char *lab, bool (*same)(
 			json_object_set_new_nocheck(earlier, who, json_array());
 		if (!json_get(entry, "current"))
 			json_array_append(json_get(earlier, who), entry);
-		if (!json_get(entry, "current") || strcmp(json_text(entry, "lab"), lab) != 0)
+		if (!json_get(entry, "current") || !record_has(entry, "lab", lab))
 			continue;
 		struct history h = history_of(t, entry, json_get(earlier, who), same);
 		/* A folder of repositories, or any download without a course, can be for several labs. */

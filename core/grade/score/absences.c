@@ -8,6 +8,7 @@
 #include "identity.h"
 #include "lateness.h"
 #include "person_name.h"
+#include "records.h"
 #include "roster.h"
 
 #define NOT_DUE_YET "the work is not due yet"
@@ -100,7 +101,7 @@ static void find_awaited_work(struct semester *t, size_t lab)
 
 bool is_missing_zero(const json_t *row)
 {
-	return strcmp(json_text(row, "reason"), MISSING_REASON) == 0 && json_number_value(json_get(row, "points")) == 0;
+	return record_has(row, "reason", MISSING_REASON) && json_number_value(json_get(row, "points")) == 0;
 }
 
 static void drop_lapsed_zero(struct semester *t, size_t lab, struct student_lab *s)
@@ -140,7 +141,7 @@ bool absence_has_extension(const struct semester *t, size_t lab, const struct st
 
 bool absence_suspends_zero(const struct student_lab *s)
 {
-	return strcmp(json_text(s->withdrawals, "adjustment"), NOT_DUE_YET) == 0;
+	return record_has(s->withdrawals, "adjustment", NOT_DUE_YET);
 }
 
 const char *absence_due_text(struct semester *t, size_t lab, const struct student_lab *s)

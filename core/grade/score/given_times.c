@@ -5,6 +5,7 @@
 #include "decisions.h"
 #include "identity.h"
 #include "lateness.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_teams.h"
@@ -160,7 +161,7 @@ static bool is_superseded(struct semester *t, const struct file *f, const json_t
 {
 	const char *name = json_text(row, "student"), *hash = time_hash(t, name, semester_own(t, record_of(row)));
 	json_object_set_new(f->now, hash, json_true());
-	return json_get(f->before, hash) && strcmp(json_text(current, "source"), TIME_INSTRUCTOR) == 0 &&
+	return json_get(f->before, hash) && record_has(current, "source", TIME_INSTRUCTOR) &&
 		!json_get(f->now, time_hash(t, name, current));
 }
 
@@ -203,7 +204,7 @@ static json_t *rows_for(struct semester *t, const json_t *times, const char *ass
 {
 	json_t *rows = semester_own(t, json_array()), *row;
 	for (size_t i = 0; (row = json_array_get(times, i)); i++)
-		if (strcmp(json_text(row, "assignment"), assignment) == 0)
+		if (record_has(row, "assignment", assignment))
 			json_array_append(rows, row);
 	return rows;
 }
@@ -242,7 +243,7 @@ json_t *given_times_recall(const struct ledger *l, const char *path, struct aren
 
 int given_times_store(struct semester *t, const json_t *times, const json_t *file, struct err *e)
 {
-	const json_t *waiting = semester_own(t, ledger_facts(&t->ledger, "times", e));
+	const json_t *waiting = semester_facts(t, "times", e);
 	int rc = waiting ? 0 : -1;
 	for (size_t i = 0; t->course && i < t->course->n && rc == 0; i++) {
 		const char *name = t->course->assignments[i].name;

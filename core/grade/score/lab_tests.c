@@ -16,6 +16,7 @@
 #include "machine_delay.h"
 #include "node_start.h"
 #include "phase_log.h"
+#include "records.h"
 #include "registry.h"
 #include "rubric.h"
 #include "scenario_test.h"
@@ -225,7 +226,7 @@ static const char *failure_output(const struct test_runner *r, const json_t *rep
 	const json_t *last = last_run(report);
 	if (!last)
 		return report ? "" : e->text;
-	if (strcmp(json_text(last, "verdict"), "passed") == 0)
+	if (record_has(last, "verdict", "passed"))
 		return NULL;
 	return arena_printf(&r->in->arena, "%s\n%s", json_text(last, "seen"),
 		json_text(last, "stderr"));
@@ -416,7 +417,7 @@ static int64_t time_hung(const json_t *run, const char *verdict)
 
 static bool is_unsafe(const json_t *run)
 {
-	return strcmp(json_text(run, "kind"), "safety") == 0;
+	return record_has(run, "kind", "safety");
 }
 
 /* Keeps the first safety violation, or else the first failure, with the faults that it depends on. */
@@ -474,7 +475,7 @@ static int flag_notice(const struct test_runner *r, const struct test *t, const 
 
 static bool ran_on_sim(const json_t *report)
 {
-	return strcmp(json_text(report, "fabric"), "sim") == 0;
+	return record_has(report, "fabric", "sim");
 }
 
 /* The last run has no verdict because of a measured delay or suspension, or a timeout with an unknown cause. */
@@ -484,7 +485,7 @@ static bool was_machine_slow(const json_t *report)
 	const char *rule = json_text(run, "rule");
 	if (strcmp(rule, RULE_MACHINE_TOO_SLOW) == 0 || strcmp(rule, RULE_INTERRUPTED) == 0)
 		return true;
-	return strcmp(json_text(run, "verdict"), "unknown") == 0 && json_is_true(json_get(run, "timed_out")) &&
+	return record_has(run, "verdict", "unknown") && json_is_true(json_get(run, "timed_out")) &&
 		strcmp(rule, RULE_NODES_TOO_SLOW) != 0 && !(ran_on_sim(report) && has_spun(run));
 }
 

@@ -7,6 +7,7 @@
 #include "adjustments.h"
 #include "identity.h"
 #include "moodle_worksheet.h"
+#include "records.h"
 #include "roster.h"
 #include "rubric.h"
 #include "semester_attempts.h"
@@ -278,7 +279,7 @@ json_t *lateness_of(struct semester *t, const struct student_lab *s, const struc
 json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, struct attempt a, json_t *times)
 {
 	bool has_time = json_get(times, "submitted") || json_get(times, "days");
-	if (has_time && strcmp(json_text(a.given, "source"), TIME_CANVAS) == 0) {
+	if (has_time && record_has(a.given, "source", TIME_CANVAS)) {
 		a.given = times;
 		a.submitted = time_of(t, &a);
 	}

@@ -1,5 +1,7 @@
 #include "decisions.h"
 
+#include "records.h"
+
 bool item_is_test(const char *item)
 {
 	return strchr(item, '/');
@@ -7,7 +9,7 @@ bool item_is_test(const char *item)
 
 bool regrade_drops(const json_t *row)
 {
-	return strcmp(json_text(row, "regrade"), "dropped") == 0;
+	return record_has(row, "regrade", "dropped");
 }
 
 void regrade_print(struct buf *b, const json_t *row)

@@ -2,12 +2,18 @@
 
 #include "assignments.h"
 #include "identity.h"
+#include "records.h"
 #include "rubric.h"
 
 json_t *semester_own(struct semester *t, json_t *doc)
 {
 	json_array_append_new(t->owned, doc);
 	return doc;
+}
+
+json_t *semester_facts(struct semester *t, const char *kind, struct err *e)
+{
+	return semester_own(t, ledger_facts(&t->ledger, kind, e));
 }
 
 size_t semester_lab_named(const struct semester *t, const char *name)
@@ -56,7 +62,7 @@ static int add_lab(struct semester *t, const char *name, struct err *e)
 static int find_labs(struct semester *t, struct err *e)
 {
 	json_t *names = semester_own(t, json_object()), *value;
-	json_t *adjustments = semester_own(t, ledger_facts(&t->ledger, "adjustments", e));
+	json_t *adjustments = semester_facts(t, "adjustments", e);
 	const char *name;
 	int rc = adjustments ? 0 : -1;
 	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
@@ -87,7 +93,7 @@ static int load_rubric(struct semester *t, struct semester_lab *lab, const json_
 
 static int load_rubrics(struct semester *t, struct err *e)
 {
-	const json_t *stored = semester_own(t, ledger_facts(&t->ledger, "rubric", e));
+	const json_t *stored = semester_facts(t, "rubric", e);
 	int rc = stored ? 0 : -1;
 	for (struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && rc == 0; lab++)
 		rc = load_rubric(t, lab, json_get(stored, lab->name), e);
@@ -107,7 +113,7 @@ static json_t *with_late_days_of(const json_t *rubric, const json_t *other)
 
 int semester_store_rubric(struct semester *t, json_t *rubric, const char *path, bool is_default, struct err *e)
 {
-	const json_t *stored = semester_own(t, ledger_facts(&t->ledger, "rubric", e));
+	const json_t *stored = semester_facts(t, "rubric", e);
 	int rc = stored ? 0 : -1;
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && rc == 0 && rubric; lab++) {
 		const json_t *before = json_get(stored, lab->name);
@@ -136,7 +142,7 @@ static void mark_entries(struct semester *t)
 		json_object_set_new(entry, "position", json_integer((json_int_t)i));
 		if (json_get(seen, key))
 			continue;
-		json_object_set_new_nocheck(seen, key, json_true());
+		keys_add(seen, key);
 		json_object_set_new(entry, "last", json_true());
 		if (json_get(t->download, who) && json_get(t->named, lab))
 			json_object_set_new(entry, "current", json_true());
@@ -157,7 +163,7 @@ int semester_open(struct semester *t, struct err *e)
 	t->index = person_index_new();
 	t->entries = semester_own(t, ledger_entries(&t->ledger, e));
 	mark_entries(t);
-	t->joins = semester_own(t, ledger_facts(&t->ledger, "join", e));
+	t->joins = semester_facts(t, "join", e);
 	return t->entries && t->joins && find_labs(t, e) == 0 ? load_rubrics(t, e) : -1;
 }
 

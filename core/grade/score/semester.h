@@ -156,6 +156,8 @@ int semester_open(struct semester *, struct err *);
 void semester_done(struct semester *);
 /* Frees the document with the term, and returns it. */
 json_t *semester_own(struct semester *, json_t *);
+/* ledger_facts, which the term owns. NULL and an error. */
+json_t *semester_facts(struct semester *, const char *kind, struct err *);
 /* labs_n if the term has no such lab. */
 size_t semester_lab_named(const struct semester *, const char *name);
 /* The student and lab of a record with "person" and "lab"; NULL if the term lacks either. */

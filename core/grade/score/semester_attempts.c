@@ -3,6 +3,7 @@
 #include "assignments.h"
 #include "identity.h"
 #include "lateness.h"
+#include "records.h"
 #include "roster.h"
 #include "semester_teams.h"
 #include "semester_update.h"
@@ -10,7 +11,7 @@
 
 static const json_t *fact(const struct attempt *a, const char *key)
 {
-	return json_get(json_get(a->entry, "facts"), key);
+	return entry_fact(a->entry, key);
 }
 
 static int64_t seconds_of(const json_t *record)
@@ -24,7 +25,7 @@ static int64_t last_preferred(const struct attempt *a, const struct attempt *oth
 	const json_t *entry, *listed;
 	int64_t position = 0;
 	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++) {
-		const json_t *history = json_get(json_get(json_get(entry, "facts"), "identity"), "history");
+		const json_t *history = json_get(entry_fact(entry, "identity"), "history");
 		for (size_t k = 0; (listed = json_array_get(history, k)); k++)
 			if (seconds_of(listed) == seconds_of(other->time))
 				position = json_get_int(entry, "position", 0);
@@ -153,7 +154,7 @@ static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
 
 static bool has_worksheet_time(const struct attempt *a)
 {
-	return seconds_of(a->time) && strcmp(json_text(a->time, "source"), TIME_MOODLE) == 0;
+	return seconds_of(a->time) && record_has(a->time, "source", TIME_MOODLE);
 }
 
 /* A worksheet from an earlier run, or from another download, says nothing about these files. */
@@ -271,7 +272,7 @@ static void add_entry(struct semester *t, json_t *related, json_t *entry, size_t
 	const struct attempt *last = find_related(t, related, &next, shares_time);
 	next.other_worksheet = find_related(t, related, &next, owns_time_of);
 	struct attempt *same = find_related(t, related, &next, is_regrade);
-	if (same && last && last > same && strcmp(json_text(last->entry, "source"), json_text(next.entry, "source")) == 0)
+	if (same && last && last > same && record_has(last->entry, "source", json_text(next.entry, "source")))
 		same = NULL; /* not an old download: the files were changed back */
 	if (same) {
 		inherit_from_same(&next, same, last);
@@ -294,7 +295,7 @@ const struct attempt *attempt_expected(const struct student_lab *s, const struct
 		if (*s->attempt[i]->problem || !same_submitters(s->attempt[i], a))
 			continue;
 		last = s->attempt[i];
-		if (strcmp(json_text(last->entry, "source"), json_text(a->entry, "source")) == 0)
+		if (record_has(last->entry, "source", json_text(a->entry, "source")))
 			repeated = last;
 	}
 	return repeated && repeated != last && times_agree(last, a) && !fact(a, "given") ? repeated : a;

@@ -6,6 +6,7 @@
 
 #include "identity.h"
 #include "person_name.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_teams.h"
 
@@ -32,7 +33,7 @@ static json_t *among_students(struct semester *t, json_t *names)
 	for (size_t i = 0; json_object_size(names) && i < t->students_n; i++) {
 		const struct student *s = &t->student[i];
 		json_t *own = own_submissions(t, s);
-		if (json_get(s->person, "name") && strcmp(person_get(s->person, "name"), student_id(s)) != 0)
+		if (json_get(s->person, "name") && !record_has(s->person, "name", student_id(s)))
 			json_array_append_new(own, json_string_nocheck(semester_student_label(t, s)));
 		json_object_set_new(identities, arena_printf(&t->arena, "/%zu", i),
 			json_pack("{s:O, s:o}", "people", s->records, "files", own));
@@ -123,7 +124,7 @@ const json_t *semester_need_students(struct semester *t, const char *name, struc
 {
 	json_t *names = semester_own(t, json_object());
 	const json_t *found = NULL;
-	json_object_set_new_nocheck(names, name, json_true());
+	keys_add(names, name);
 	for (size_t lab = t->labs_n ? t->labs_n : 1; lab-- > 0 && !json_array_size(found) && !json_is_null(found);)
 		found = json_get(semester_find_students(t, lab, names), name);
 	if (json_is_null(found))
@@ -154,7 +155,7 @@ static void settle_ambiguity(struct semester *t, size_t lab, json_t *found, cons
 
 json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *names, struct err *e)
 {
-	const json_t *before = semester_own(t, ledger_facts(&t->ledger, "name", e));
+	const json_t *before = semester_facts(t, "name", e);
 	const json_t *submissions = among_submissions(t, lab, names);
 	json_t *found = meanings_of(t, lab, names, submissions), *value;
 	const char *name;
@@ -248,7 +249,7 @@ static bool name_resembles_person(struct arena *a, const char *name, const json_
 bool semester_name_could_mean(struct semester *t, const char *name, const struct student *s)
 {
 	json_t *names = semester_own(t, json_object());
-	json_object_set_new_nocheck(names, name, json_true());
+	keys_add(names, name);
 	json_t *alone = semester_own(t, json_pack("{s:{s:O}}", "/", "people", s->records));
 	bool matches = json_is_string(json_get(semester_own(t, identities_find(alone, names)), name));
 	return matches || lacks_id_like(s->person, name) || name_resembles_person(&t->arena, name, s->person);

@@ -7,6 +7,7 @@
 #include "identity.h"
 #include "lateness.h"
 #include "moodle_worksheet.h"
+#include "records.h"
 #include "roster.h"
 #include "semester_attempts.h"
 #include "timestamp.h"
@@ -139,7 +140,7 @@ static int store_roster(struct semester *t, const char *lab, const json_t *roste
 /* Sets `given` to the run's roster as it applies to each named lab. */
 static int store_rosters(struct semester *t, const struct semester_inputs *in, json_t **given, struct err *e)
 {
-	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e));
+	json_t *stored = semester_facts(t, "roster", e);
 	for (size_t i = 0; stored && i < t->labs_n; i++) {
 		if (!t->lab[i].named)
 			continue;
@@ -157,7 +158,7 @@ int semester_rosters_load(struct semester *t, const struct semester_inputs *in, 
 	json_t *given[SEMESTER_LABS_MAX] = { NULL };
 	if ((in->roster || json_object_size(t->download)) && store_rosters(t, in, given, e) != 0)
 		return -1;
-	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e)), *class = whole_class(t, stored);
+	json_t *stored = semester_facts(t, "roster", e), *class = whole_class(t, stored);
 	for (struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
 		const json_t *own = json_get(stored, lab->name), *roster = given[lab - t->lab];
 		if (is_older_worksheet(roster, own))
@@ -195,7 +196,7 @@ static bool is_settled(const json_t *entry)
 
 static bool is_of(const json_t *entry, const struct semester_lab *lab)
 {
-	return strcmp(json_text(entry, "lab"), lab->name) == 0;
+	return record_has(entry, "lab", lab->name);
 }
 
 /* Copies the identities of the lab's submissions, as their downloads gave them. */
@@ -205,7 +206,7 @@ static json_t *identities_of(const struct semester *t, const struct semester_lab
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
 		if (!is_of(entry, lab) || !json_get(entry, "last"))
 			continue;
-		json_t *identity = json_deep_copy(json_get(json_get(entry, "facts"), "identity"));
+		json_t *identity = json_deep_copy(entry_fact(entry, "identity"));
 		json_object_set_new(identity, "signature", json_integer((json_int_t)identity_signature(identity)));
 		if (lab->roster)
 			student_joins_complete(t, identity);

@@ -2,6 +2,7 @@
 
 #include "adjustments.h"
 #include "lateness.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 #include "semester_teams.h"
@@ -16,7 +17,7 @@ static int forget_in_entry(struct semester *t, json_t *entry, const char *kinds,
 	if (word_in("roster", kinds)) {
 		json_object_del(facts, "people");
 		json_object_del(facts, "duplicate");
-		if (strcmp(json_text(json_get(facts, "time"), "source"), TIME_MOODLE) == 0)
+		if (record_has(json_get(facts, "time"), "source", TIME_MOODLE))
 			json_object_del(facts, "time");
 	}
 	return ledger_revise(&t->ledger, entry, e);
@@ -29,7 +30,7 @@ static int forget(struct semester *t, const char *lab, const char *kinds, struct
 		"WHERE instr(lower(?2), kind) AND instr(key || ' ', ?1 || ' ') = 1", SQL_TEXTS(lab, kinds), e);
 	json_t *entry;
 	for (size_t i = 0; rc == 0 && (entry = json_array_get(t->entries, i)); i++)
-		if (strcmp(json_text(entry, "lab"), lab) == 0)
+		if (record_has(entry, "lab", lab))
 			rc = forget_in_entry(t, entry, kinds, e);
 	return rc;
 }
@@ -54,7 +55,7 @@ static bool is_for_one_lab(const json_t *roster)
 /* With a course, only a rubric's late days belong to one assignment. */
 static bool changes_default_rubric(struct semester *t, const json_t *rubric)
 {
-	const json_t *stored = semester_own(t, ledger_facts(&t->ledger, "rubric", &(struct err){ "" }));
+	const json_t *stored = semester_facts(t, "rubric", &(struct err){ "" });
 	for (const struct semester_lab *lab = t->lab; rubric && lab < t->lab + t->labs_n; lab++) {
 		const json_t *before = json_get(json_get(stored, lab->name), "rubric");
 		const json_t *old = t->course ? lab->late_days : before;
@@ -86,7 +87,7 @@ static void reopen_entries(struct semester *t)
 {
 	json_t *entry;
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
-		if (strcmp(json_text(entry, "run"), t->ledger.run) == 0) {
+		if (record_has(entry, "run", t->ledger.run)) {
 			json_object_set_new(entry, "problem", json_string(GRADING_UNFINISHED));
 			json_object_set_new(entry, "digest", json_string(""));
 		}

@@ -5,6 +5,7 @@
 #include "adjustments.h"
 #include "identity.h"
 #include "person_name.h"
+#include "records.h"
 #include "semester_names.h"
 #include "semester_update.h"
 
@@ -57,10 +58,10 @@ static void note_number(struct semester *t, json_t *seen, const char *lab, const
 	const json_t *other;
 	if (!json_get(seen, key))
 		json_object_set_new_nocheck(seen, key, json_array());
-	bool in_roster = strcmp(json_text(json_array_get(json_get(seen, key), 0), "source"), ROSTER) == 0;
+	bool in_roster = record_has(json_array_get(json_get(seen, key), 0), "source", ROSTER);
 	for (size_t i = 0; (other = json_array_get(json_get(seen, key), i)); i++) {
 		const json_t *record = json_get(other, "person");
-		bool together = strcmp(json_text(other, "source"), source) == 0;
+		bool together = record_has(other, "source", source);
 		bool unrelated = !in_roster && !names_share_word(person_get(person, "name"), person_get(record, "name"));
 		if (people_differ_despite_number(person, record) && (together || unrelated))
 			person_index_distrust_number(&t->index, person);

@@ -4,6 +4,7 @@
 #include "lateness.h"
 #include "moodle_worksheet.h"
 #include "person_name.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_teams.h"
 
@@ -32,7 +33,7 @@ static int open_earlier_term(struct semester *earlier, struct err *e)
 	if (semester_open(earlier, e) != 0)
 		return -1;
 	for (size_t i = json_array_size(earlier->entries); i-- > 0;)
-		if (strcmp(json_text(json_array_get(earlier->entries, i), "run"), earlier->ledger.run) == 0)
+		if (record_has(json_array_get(earlier->entries, i), "run", earlier->ledger.run))
 			json_array_remove(earlier->entries, i);
 	if (semester_rosters_load(earlier, &(struct semester_inputs){ 0 }, e) != 0)
 		return -1;
@@ -146,7 +147,7 @@ static int release_entries(struct semester *t, size_t lab, struct err *e)
 {
 	json_t *entry;
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
-		if (strcmp(json_text(entry, "lab"), t->lab[lab].name) != 0)
+		if (!record_has(entry, "lab", t->lab[lab].name))
 			continue;
 		json_object_del(json_get(entry, "facts"), "people");
 		if (ledger_revise(&t->ledger, entry, e) != 0)

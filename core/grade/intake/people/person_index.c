@@ -6,6 +6,7 @@
 
 #include "identity.h"
 #include "person_name.h"
+#include "records.h"
 
 /* "submission" stands in for a person without any ID. */
 static const char *const id_fields[] = { "canvas_id", "email", "number", "login", "github", "identifier",
@@ -105,7 +106,7 @@ void person_index_done(struct person_index *x)
 
 void person_index_distrust_number(struct person_index *x, const json_t *person)
 {
-	json_object_set_new_nocheck(x->distrusted, person_get(person, "number"), json_true());
+	keys_add(x->distrusted, person_get(person, "number"));
 }
 
 void person_index_mark_joined(struct person_index *x, size_t position)

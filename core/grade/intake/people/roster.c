@@ -8,6 +8,7 @@
 #include "identity.h"
 #include "moodle_worksheet.h"
 #include "person_name.h"
+#include "records.h"
 
 enum { ROSTER_BYTES = 16 << 20 };
 #define DIGITS "0123456789"
@@ -156,7 +157,7 @@ static bool is_new(json_t *seen, const json_t *person)
 	struct buf key = BUF_EMPTY;
 	size_t before = json_object_size(seen);
 	json_print(&key, person);
-	json_object_set_new_nocheck(seen, buf_cstr(&key), json_true());
+	keys_add(seen, buf_cstr(&key));
 	buf_done(&key);
 	return json_object_size(seen) > before;
 }

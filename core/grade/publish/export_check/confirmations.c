@@ -2,12 +2,13 @@
 
 #include "grade_runs.h"
 #include "identity.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
 
 int confirmations_load(struct confirmations *c, struct err *e)
 {
-	c->stored = semester_own(c->term, ledger_facts(&c->term->ledger, FACT_CONFIRMED, e));
+	c->stored = semester_facts(c->term, FACT_CONFIRMED, e);
 	c->added = semester_own(c->term, json_object());
 	c->used = semester_own(c->term, json_object());
 	return c->stored ? 0 : -1;
@@ -52,7 +53,7 @@ static const char *key_to_confirm(struct confirmations *c, const struct hold *h)
 		const char *student = (*word)[code.n] ? *word + code.n + 1 : NULL;
 		if (!slice_is(code, h->code) || (student && !(h->row && names_hold(c->term, student, h))))
 			continue;
-		json_object_set_new_nocheck(c->used, *word, json_true());
+		keys_add(c->used, *word);
 		if (key != h->key)
 			key = student ? key_for_row(c->term, h) : h->key;
 	}
@@ -66,8 +67,8 @@ bool confirmations_cover(struct confirmations *c, struct hold h)
 		return true;
 	if (!key)
 		return false;
-	json_object_set_new_nocheck(c->stored, key, json_true());
-	json_object_set_new_nocheck(c->added, key, json_true());
+	keys_add(c->stored, key);
+	keys_add(c->added, key);
 	return true;
 }
 

@@ -4,6 +4,7 @@
 
 #include "compare.h"
 #include "push_plan.h"
+#include "records.h"
 
 static_assert(SEMESTER_LABS_MAX <= 64, "a set of labs must fit 64 bits");
 
@@ -36,7 +37,7 @@ static uint64_t graded_together(const struct semester *t, size_t lab)
 	const json_t *entry, *run = NULL;
 	uint64_t labs = LAB_BIT(lab);
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
-		if (strcmp(json_text(entry, "lab"), t->lab[lab].name) == 0)
+		if (record_has(entry, "lab", t->lab[lab].name))
 			run = json_get(entry, "run");
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
 		size_t other = json_equal(json_get(entry, "run"), run) ? semester_lab_named(t, json_text(entry, "lab")) : lab;
@@ -156,7 +157,7 @@ int open_holds_find(struct export_check *check, struct class_results *results, s
 	if (t->untested || check->is_shard)
 		return 0;
 	struct recall r = { .check = check, .results = results, .term = t, .visited = semester_own(t, json_object()),
-		.local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e)) };
+		.local = semester_facts(t, FACT_LOCAL, e) };
 	r.own = semester_named_labs(t);
 	const json_t *named = t->named;
 	json_t *warnings = t->warnings;

@@ -306,7 +306,7 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 		p->deducts = canvas_deducts_for_lateness(&p->assignment);
 		p->policy_status = p->assignment.canvas.status;
 	}
-	const json_t *local = semester_own(r->term, ledger_facts(&r->term->ledger, FACT_LOCAL, e));
+	const json_t *local = semester_facts(r->term, FACT_LOCAL, e);
 	p->former_scores = local ? former_scores_find(r->term, r->term->labs_n, e) : NULL;
 	if (!p->former_scores || (!p->has_other_files && note_unnamed_members(p, e) != 0))
 		return -1;

@@ -7,6 +7,7 @@
 #include "identity.h"
 #include "lateness.h"
 #include "moodle_worksheet.h"
+#include "records.h"
 #include "roster.h"
 #include "score_tables.h"
 #include "semester_attempts.h"
@@ -589,7 +590,7 @@ static int find_stray_names(struct score_case *c, struct err *e)
 {
 	struct semester *t = c->term;
 	const struct semester_lab *lab = lab_of(c);
-	const json_t *waiting = semester_own(t, ledger_facts(&t->ledger, "times", e));
+	const json_t *waiting = semester_facts(t, "times", e);
 	json_t *extended = semester_own(t, json_object()), *timed = semester_own(t, json_object());
 	for (size_t i = 0; lab->assignment && i < lab->assignment->extensions_n; i++)
 		json_object_set_new(extended, lab->assignment->extensions[i].who, json_true());
@@ -607,7 +608,7 @@ static const char *first_timed_run(const struct attempt *a, bool is_first)
 	is_first &= !json_get(author, "moodle_id") && !json_get(author, "email");
 	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++) {
 		const json_t *facts = json_get(entry, "facts");
-		if (strcmp(json_text(json_get(facts, "given"), "source"), TIME_INSTRUCTOR) == 0 ||
+		if (record_has(json_get(facts, "given"), "source", TIME_INSTRUCTOR) ||
 		    (is_first && !json_get(facts, "checked")))
 			return json_text(entry, "run");
 	}
@@ -621,7 +622,7 @@ int score_case_prepare(struct score_case *c, struct err *e)
 	for (size_t i = 0, seen = 0; i < t->attempts_n; i++)
 		if (t->attempt[i].lab == c->lab)
 			json_object_set_new(c->timed_runs, first_timed_run(&t->attempt[i], !seen++), json_true());
-	const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
+	const json_t *local = semester_facts(t, FACT_LOCAL, e);
 	if (!local)
 		return -1;
 	c->has_unnamed_members = json_get(local, format(c, FACT_UNNAMED_MEMBERS "%s", lab_of(c)->name));

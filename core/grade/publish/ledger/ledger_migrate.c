@@ -8,6 +8,7 @@
 #include "lateness.h"
 #include "ledger_replay.h"
 #include "moodle_worksheet.h"
+#include "records.h"
 
 enum { TABLE_BYTES = 64 << 20 };
 
@@ -83,7 +84,7 @@ static int enter_attempt(const struct ledger *l, json_t *row, const json_t *iden
 		people_in_row(json_get(table, who), json_get(identities, who)));
 	if (ledger_parse_member(row, "time")) {
 		json_t *time = json_get(row, "time");
-		json_object_set(facts, strcmp(json_text(time, "source"), TIME_INSTRUCTOR) == 0 ? "given" : "time",
+		json_object_set(facts, record_has(time, "source", TIME_INSTRUCTOR) ? "given" : "time",
 			time);
 	}
 	int rc = ledger_open_entry(l, who, lab, "", facts, e);
@@ -145,7 +146,7 @@ static int adopt_entry(const struct ledger *l, struct arena *a, json_t *entry, j
 	bool continues = continues_run(a, last, entry);
 	json_object_set(entry, "run", continues ? json_get(last, "run") : json_get(entry, "id"));
 	json_object_set_new(entry, "seen", continues ? json_incref(json_get(last, "seen")) : json_object());
-	json_object_set_new_nocheck(json_get(entry, "seen"), json_text(entry, "who"), json_true());
+	keys_add(json_get(entry, "seen"), json_text(entry, "who"));
 	json_object_set_nocheck(last_by_lab, lab, entry);
 	const char *download = path_is_archive(source) ? source : path_parent(a, source);
 	return gradebook_run(l->book, "INSERT OR IGNORE INTO runs SELECT ?2, 0, recorded, '', ?3, '{}', NULL, NULL "

@@ -4,6 +4,7 @@
 
 #include "grade_runs.h"
 #include "identity.h"
+#include "records.h"
 
 /* What a name in the course or a times file first meant stays, because the course is not part of the record. */
 static const char RESET[] =
@@ -40,7 +41,7 @@ static json_t *download_of(const struct ledger *l, struct err *e)
 	json_t *rows = gradebook_select(l->book, "SELECT who FROM ledger WHERE run = ?1", SQL_TEXTS(l->run), e);
 	json_t *download = rows ? json_object() : NULL;
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		json_object_set_new_nocheck(download, json_text(json_array_get(rows, i), "who"), json_true());
+		keys_add(download, json_text(json_array_get(rows, i), "who"));
 	json_decref(rows);
 	return download;
 }

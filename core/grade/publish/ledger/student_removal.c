@@ -10,6 +10,7 @@
 #include "grader.h"
 #include "identity.h"
 #include "output_folder.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_teams.h"
@@ -172,7 +173,7 @@ static const char *teammate(const struct removal *r, const char *lab, const json
 static const char *name_after(const struct removal *r, const char *name, const char *lab, const json_t *row)
 {
 	if (r->student == PERSON_NONE)
-		json_object_set_new_nocheck(r->names, name, json_true());
+		keys_add(r->names, name);
 	if (*json_text(r->renamed, name))
 		return json_text(r->renamed, name);
 	return r->student != PERSON_NONE && json_get(r->names, name) ? teammate(r, lab, row) : name;
@@ -399,7 +400,7 @@ static void keep_own_names(struct removal *r)
 		json_t *meanings = semester_find_students(r->t, lab, r->names);
 		json_object_foreach(meanings, name, found)
 			if (json_array_size(found) == 1 && semester_found_student(r->t, found, 0) == &r->t->student[r->student])
-				json_object_set_new_nocheck(own, name, json_true());
+				keys_add(own, name);
 	}
 	r->names = own;
 }

@@ -6,6 +6,7 @@
 #include "files.h"
 #include "identity.h"
 #include "person_name.h"
+#include "records.h"
 
 enum { REDACTED_MIN = 3, DISTINCT_MIN = 6, NAME_WORDS_MAX = 8, FILE_BYTES = 1 << 30 };
 
@@ -18,7 +19,7 @@ static void add_orders(json_t *set, const char *const *word, size_t n)
 			b.n = 0;
 			for (size_t i = 0; i < n; i++)
 				buf_printf(&b, "%s%s", !i ? "" : i == comma ? ", " : " ", word[(first + i) % n]);
-			json_object_set_new_nocheck(set, buf_cstr(&b), json_true());
+			keys_add(set, buf_cstr(&b));
 		}
 	buf_done(&b);
 }
@@ -48,12 +49,12 @@ static void add_strings(struct semester *t, const struct student *s, json_t *set
 	for (size_t i = 0; (record = json_array_get(s->records, i)); i++) {
 		add_name(&t->arena, set, person_get(record, "name"), shortened);
 		for (size_t k = 0; k < ARRAY_LEN(fields); k++)
-			json_object_set_new_nocheck(set, person_get(record, fields[k]), json_true());
+			keys_add(set, person_get(record, fields[k]));
 	}
 	for (const struct student_lab *in = s->lab; in < s->lab + t->labs_n; in++)
 		for (size_t i = 0; i < in->attempts_n; i++)
 			if (in->attempt[i]->members_n == 1)
-				json_object_set_new_nocheck(set, in->attempt[i]->who, json_true());
+				keys_add(set, in->attempt[i]->who);
 }
 
 static void fold_text(struct buf *folded, struct slice text)
@@ -80,7 +81,7 @@ json_t *student_traces(struct semester *t, const struct student *s)
 	for (const struct student *x = t->student; x < t->student + t->students_n; x++)
 		add_strings(t, x, x == s ? own : others, x == s);
 	json_object_foreach(others, text, value)
-		json_object_set_new_nocheck(taken, folded_copy(&t->arena, text), json_true());
+		keys_add(taken, folded_copy(&t->arena, text));
 	json_object_foreach(own, text, value) {
 		size_t at = 0;
 		while (json_string_length(json_array_get(traces, at)) > strlen(text))

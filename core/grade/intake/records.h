@@ -1,0 +1,25 @@
+/* records.h - the gradebook keeps its records, and its sets of strings, as JSON objects. */
+#ifndef DLAB_RECORDS_H
+#define DLAB_RECORDS_H
+
+#include "json.h"
+
+/* Whether the field is this text. A missing field is "". */
+static inline bool record_has(const json_t *record, const char *field, const char *text)
+{
+	return strcmp(json_text(record, field), text) == 0;
+}
+
+/* Adds a key to a set. Names from a download need not be valid UTF-8. */
+static inline void keys_add(json_t *set, const char *key)
+{
+	json_object_set_new_nocheck(set, key, json_true());
+}
+
+/* One of the facts of a ledger entry (grade_ledger.h); borrowed, or NULL. */
+static inline json_t *entry_fact(const json_t *entry, const char *key)
+{
+	return json_get(json_get(entry, "facts"), key);
+}
+
+#endif
