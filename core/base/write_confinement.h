@@ -1,8 +1,8 @@
 /* write_confinement.h - keeps code that dlab has changed from writing to the user's files, where there is no sandbox.
  *
- * It uses Landlock (landlock(7)), which needs no privileges. A process cannot leave its confinement, and its descendants
- * inherit it. So the command itself stays free, and only names the writable folder in its environment. Each process
- * that is about to build or run a node then confines itself, whichever dlab command it belongs to.
+ * It uses Landlock (landlock(7)), which needs no privileges. A process cannot leave its confinement, and its
+ * descendants inherit it. So the command itself stays free, and only names the writable folder in its environment. Each
+ * process that is about to build or run a node then confines itself, whichever dlab command it belongs to.
  *
  * Landlock does not restrict reading, the network, or a file's permissions and timestamps. */
 #ifndef DLAB_WRITE_CONFINEMENT_H

@@ -118,7 +118,8 @@ struct search_outcome {
 /* Confinement cannot be undone, so the search gets a process of its own. */
 static int search_confined(struct question_search *s, const char *path, const char *version)
 {
-	struct search_outcome *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct search_outcome *shared =
+		mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (shared == MAP_FAILED)
 		out_of_memory();
 	shared->rc = err_set(&shared->err, "the search for questions could not be finished");
