@@ -58,6 +58,30 @@ const char *db_journal_sql(const char *path)
 		"PRAGMA schema_version";
 }
 
+/* A journal that ends with this mark names another file, which a rollback deletes. dlab never writes such a journal,
+ * but a stranger could send one along with a run. */
+static bool is_plain_journal(const char *path)
+{
+	static const char mark[] = "\xd9\xd5\x05\xf9\x20\xa1\x63\xd7";
+	char end[sizeof mark] = "";
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	bool was_read = pread(fd, end, strlen(mark), lseek(fd, -(off_t)strlen(mark), SEEK_END)) > 0;
+	close(fd);
+	return was_read && strcmp(end, mark) != 0;
+}
+
+void db_roll_back(sqlite3 *reader)
+{
+	const char *path = sqlite3_db_filename(reader, "main");
+	sqlite3 *writer = NULL;
+	sqlite3_exec(reader, "PRAGMA schema_version", NULL, NULL, NULL);
+	if (sqlite3_extended_errcode(reader) == SQLITE_READONLY_ROLLBACK &&
+		is_plain_journal(sqlite3_filename_journal(path)) &&
+		sqlite3_open_v2(path, &writer, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK)
+		sqlite3_exec(writer, "PRAGMA schema_version", NULL, NULL, NULL);
+	sqlite3_close(writer);
+}
+
 /* Only the first byte, which SQLite never locks. On NFS, flock would lock the whole file and block SQLite. */
 static struct flock first_byte(short type)
 {

@@ -2,6 +2,8 @@
 #ifndef DLAB_DB_FILE_H
 #define DLAB_DB_FILE_H
 
+#include <sqlite3.h>
+
 #include "base.h"
 
 /* WAL needs a local file system that can map files into shared memory (https://www.sqlite.org/wal.html). The database
@@ -10,6 +12,9 @@ bool db_supports_wal(const char *path);
 /* The SQL that chooses WAL where that is supported, and otherwise a rollback journal. It can convert a database that is
  * in WAL mode, if it is the first statement. Static. */
 const char *db_journal_sql(const char *path);
+
+/* A read-only connection cannot read a file whose writer was killed in a transaction. This rolls that one back. */
+void db_roll_back(sqlite3 *reader);
 
 /* Marks the file as being written, until the returned descriptor is closed; -1 if it cannot. Close it after the
  * database, because closing any descriptor of a file releases SQLite's locks on it. */

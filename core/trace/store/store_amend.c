@@ -33,7 +33,7 @@ int store_amend(const char *path, const struct store_pair *pairs, size_t n, uint
 		.evidence = evidence == STORE_SAME_EVIDENCE ? NULL : &evidence, .evidence_n = 1 }, e);
 }
 
-/* Signals wait, because an interrupted transaction leaves a journal that a reader cannot roll back. */
+/* Signals wait, because an interrupted transaction leaves a journal, without which a copy of the file is incomplete. */
 int store_amend_verdict(const char *path, const struct store_meta *m, struct err *e)
 {
 	sigset_t all, before;

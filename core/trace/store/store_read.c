@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "db_file.h"
 #include "event_types.h"
 #include "node_steps.h"
 #include "old_credentials.h"
@@ -151,6 +152,7 @@ static int open_db(struct store_run *r, struct err *err)
 	sqlite3_limit(r->db, SQLITE_LIMIT_LENGTH, 2 * TEXT_LIMIT);
 	sqlite3_db_config(r->db, SQLITE_DBCONFIG_DEFENSIVE, 1, NULL);
 	sqlite3_db_config(r->db, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0, NULL);
+	db_roll_back(r->db);
 	sqlite3_exec(r->db, "PRAGMA cell_size_check=ON", NULL, NULL, NULL);
 	return 0;
 }
@@ -515,7 +517,7 @@ static int check_op(struct loading *l, sqlite3_stmt *q)
 		{ "ordinal", O_ORDINAL, 0, UINT32_MAX },
 		{ "call", O_CALL_NS, 0, TIME_LIMIT },
 		{ "return", O_RETURN_NS, 0, sqlite3_column_int64(q, O_RETURN_NS) == INT64_MAX ? INT64_MAX : TIME_LIMIT },
-		{ "call event", O_CALL_SEQ, 0, events },
+		{ "call event", O_CALL_SEQ, 0, events + (sqlite3_column_int(q, O_STATUS) == OP_PENDING) },
 		{ "return event", O_RETURN_SEQ, 0, events },
 	};
 	static const int texts[] = { O_F, O_REQUEST, O_ANSWER };
@@ -567,6 +569,7 @@ static int load_op(struct loading *l, sqlite3_stmt *q, uint64_t n)
 	    load_text(l, column_slice(q, O_ANSWER), &op.answer))
 		return -1;
 	op.f = f.s ? f.s : "";
+	store_skip_if_unsent(&op, l->to->trace);
 	*history_add(l->to->history) = op;
 	return 0;
 }
