@@ -2,6 +2,8 @@
 """An import of dlab's files changes only the cells that dlab graded, and a run keeps what people edit in its output."""
 import re
 
+from canvas_server import Canvas
+from class_fixtures import zipped
 from harness import main
 from term_fixtures import BROKEN, GOOD, TermTest, course, export
 
@@ -86,6 +88,25 @@ class TypedScores(ImportTest):
         self.put({"typed.csv": "student,item,points,reason\nb@example.org,score,8,by email\n"})
         self.dlab("--labs", "one", "--adjust", "typed.csv")
         self.assertEqual(self.term("total")["b"], "8")
+
+    def test_canvas_export_with_another_title(self):
+        roster = self.canvas_export(("First lab", "two"), b="8.00,")
+        self.check_not_missing(self.grade_class("one", "a", *roster, "--assignment", "First lab"))
+
+    def test_canvas_export_with_one_column_for_both_assignments(self):
+        self.put({"both/a@example.org": BROKEN})
+        self.dlab("both", "--course", "course", "--labs", "one,two", "--assignment", "Labs",
+                  "--confirm", "unknown-time", *self.canvas_export(("Labs", "Quiz"), b="8.00,"))
+        self.assertEqual([self.term("two")[login] for login in "bc"], ["not graded", "missing"])
+
+    def test_canvas_with_a_token(self):
+        canvas = Canvas({user: [] for user in USERS.values()}, points_possible=10)
+        self.addCleanup(canvas.close)
+        canvas.submit(101, "2024-03-01T00:00:00Z", 5001)
+        canvas.set_score(102, 8)
+        self.put({"class": canvas.download(lambda upload: zipped(BROKEN))})
+        self.dlab("class", "--course", "course", "--labs", "one", "--times", canvas.url)
+        self.assertEqual([row["one"] for row in self.rows("term.csv")], ["0", "not graded", "missing"])
 
     def test_moodle_worksheet(self):
         self.put({"sheet.csv": "Identifier,Full name,Email address,Grade\n" + "".join(

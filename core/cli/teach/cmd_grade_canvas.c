@@ -12,6 +12,11 @@ static void set_excuse(struct grade_session *s, json_t *row, const char *lab, co
 	json_object_set_new(row, arena_printf(&s->class.arena, ROSTER_EXCUSED "%s", lab), json_string(excuse));
 }
 
+static void set_entered(struct grade_session *s, json_t *row, const char *lab, const char *score)
+{
+	json_object_set_new(row, arena_printf(&s->class.arena, ROSTER_ENTERED "%s", lab), json_string(score));
+}
+
 /* While anonymous grades are unposted, Canvas's gradebook has N/A for everyone. */
 static bool is_hidden(const json_t *roster, const char *column)
 {
@@ -32,14 +37,19 @@ void grade_note_excuses(struct grade_session *s)
 {
 	const struct grade_options *o = &s->o;
 	json_t *row;
-	for (int lab = 0; lab < o->labs_n && !(o->assignment && o->labs_n > 1); lab++) {
+	bool is_total = o->assignment && o->labs_n > 1;
+	/* A total says nothing about its labs, unless they were handed in together. */
+	for (int lab = 0; lab < o->labs_n && (!is_total || s->class.n); lab++) {
 		const char *name = o->labs[lab]->id;
 		const char *column = arena_printf(&s->class.arena, ROSTER_SCORE "%s", o->assignment ? o->assignment : name);
 		if (is_hidden(s->in.roster, column))
 			continue;
 		for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++)
-			if (json_get(row, column))
-				set_excuse(s, row, name, excuse_in_cell(person_get(row, column)));
+			if (json_get(row, column)) {
+				if (!is_total)
+					set_excuse(s, row, name, excuse_in_cell(person_get(row, column)));
+				set_entered(s, row, name, person_get(row, column));
+			}
 	}
 }
 
@@ -57,8 +67,12 @@ static json_t *facts_of(struct grade_session *s, struct canvas_assignment *a, co
 		ROSTER_CANVAS_DUE, json_text(submission, "cached_due_date"),
 		ROSTER_CANVAS_NEVER_DUE, is_never_due ? "yes" : "",
 		ROSTER_CANVAS_ATTEMPTS, canvas_attempts(a, submission));
-	for (int lab = 0; lab < s->o.labs_n; lab++)
+	double score = json_get_int(submission, "attempt", 0) ? 0 : canvas_submission_score(submission);
+	const char *entered = score > 0 ? arena_printf(&a->canvas.arena, "%.9g", score) : "";
+	for (int lab = 0; lab < s->o.labs_n; lab++) {
 		set_excuse(s, facts, s->o.labs[lab]->id, json_is_true(json_get(submission, "excused")) ? "yes" : "");
+		set_entered(s, facts, s->o.labs[lab]->id, entered);
+	}
 	return facts;
 }
 
