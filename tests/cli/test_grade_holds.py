@@ -299,7 +299,7 @@ class KnownFacts(HoldTest):
         self.assertIn('cannot find the assignment or the login "s1O3"',
                       self.dlab("more", *ONE, "--push", canvas.url, status=3))
 
-    def test_a_lowered_score_does_not_settle_another_lab(self):
+    def test_a_lowered_score_keeps_back_no_other_lab(self):
         self.put(course(""))
         self.open([101, 102])
         self.hand_in(101, hours=5)
@@ -307,7 +307,9 @@ class KnownFacts(HoldTest):
         self.download(work=GOOD)
         self.dlab("class.zip", "--labs", "two", "--yes")
         self.put({"roster.csv": canvas_gradebook("one (7)", "9.00", "10.00")})
-        self.assertIn("Held back: s101_101 (9", self.dlab("--labs", "one,two", "--roster", "roster.csv", status=3))
+        self.assertIn("Left out: s101_101 (9", self.dlab("--labs", "one,two", "--roster", "roster.csv"))
+        self.assertEqual([[row[1] for row in self.table(f"canvas.{name}.csv")[2:]] for name in ("one", "two")],
+                         [["102"], ["101", "102"]])
 
     def test_a_lowered_score_does_not_settle_a_resubmission(self):
         self.put({**course(""), "roster.csv": canvas_gradebook("one (7)", "9.00")})

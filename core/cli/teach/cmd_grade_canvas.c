@@ -76,7 +76,7 @@ static json_t *facts_of(struct grade_session *s, struct canvas_assignment *a, co
 	return facts;
 }
 
-/* {"url": TEXT, "uploads": {ID: true}, "listed": the whole class list, "rows": the facts for each roster row}; owned. */
+/* {"url": TEXT, "uploads": {ID: true}, "listed": the whole class list, "rows": each roster row's facts}; owned. */
 static json_t *read_facts(struct grade_session *s, struct canvas_assignment *a)
 {
 	json_t *rows = json_array(), *uploads = json_object(), *value;

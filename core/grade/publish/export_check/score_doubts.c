@@ -447,8 +447,6 @@ static bool lowered_in_canvas(const struct score_case *c, struct doubt *d)
 	const json_t *former = c->title ? c->former_totals : c->former_scores;
 	double theirs = csv_decimal(canvas_cell(c));
 	double ours = grade_round(c->title ? assignment_total(c->results, c->row->points) : c->in->points);
-	if (!c->title && c->results->assigned_n > 1) /* leaving the row out would drop the other labs' scores */
-		return false;
 	if (late_has_cost(c->in->late) || lateness_is_forgiven(c->term, c->in, 0, 0)) /* Canvas must not deduct */
 		return false;
 	d->problem = "Canvas has lowered the scores of some late work, probably by its late policy, and keeps them";
