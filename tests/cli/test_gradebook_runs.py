@@ -205,7 +205,7 @@ class Assistants(TermTest):
     def test_times_for_all_late_work_end_the_warning_about_canvas(self):
         self.put({**course(), "first": {"a_11_21_echo.py": ECHO, "b_LATE_12_22_echo.py": ECHO},
                   "second": canvas(600, WRONG["echo.py"]), "days.csv": "student,days\n12,2\n"})
-        self.assertIn("has no times", self.dlab("first", *ONE, status=3))
+        self.assertIn("--times URL", self.dlab("first", *ONE, status=3))
         self.assertNotIn("has no times", self.dlab("first", *ONE, "--times", "days.csv") + self.dlab(*ONE))
         self.assertIn("has no times", self.dlab("second", *TWO))
         self.assertNotIn("has no times", self.dlab(*TWO))

@@ -133,6 +133,9 @@ static const char *roster(void)
 		const char *cell = cells[pick(term.platform == CANVAS ? ARRAY_LEN(cells) : 5)];
 		const char *due_cell = has_overrides ? FORMAT(",%s", time_text(term.lab, due)) : "";
 		const char *extension = one_in(5) ? FORMAT(" - Extension granted until: %s", time_text(term.lab, 48)) : "";
+		int late = hours + shift - (has_overrides ? due : 0);
+		if (hours && late > 0 && !*extension)
+			extension = FORMAT(" - %d hours late", late);
 		if (one_in(12))
 			continue;
 		if (term.platform == CANVAS)
@@ -218,6 +221,8 @@ static const char *next_arguments(int run)
 	term.lab = term.has_course && (run == 1 || one_in(3));
 	int kind = term.last_download[term.lab] ? pick(6) : 0;
 	const char *all = kind < 2 ? download() : kind == 2 ? term.last_download[term.lab] : "";
+	if (kind == 0 && term.platform == FOLDERS && term.has_course)
+		all = FORMAT("%s --confirm unknown-time", all);
 	if (kind > 2 && one_in(8))
 		return FORMAT(" --undo %d", 1 + pick((size_t)run));
 	if (one_in(kind < 2 && term.platform == MOODLE ? 1 : kind < 2 ? 2 : 5))

@@ -124,7 +124,8 @@ static const char *find_extension(const char *status, bool has_work)
 static int64_t find_delay(const char *status)
 {
 	static const struct { int seconds; const char *words; } units[] = {
-		{ 365 * 86400, "year years" }, { 86400, "day days Tag Tage jour jours día días giorno giorni dia dias dag dagen" },
+		{ 365 * 86400, "year years" },
+		{ 86400, "day days Tag Tage jour jours día días giorno giorni dia dias dag dagen" },
 		{ 3600, "hour hours Stunde Stunden heure heures hora horas ora ore uur uren" },
 		{ 60, "min mins Minute Minuten minuto minutos minuti" },
 		{ 1, "s sec secs Sekunde Sekunden segundo segundos secondo secondi" } };

@@ -132,7 +132,8 @@ static void take_dates(struct semester *t, size_t lab, struct student *s, const 
 {
 	struct student_lab *in = &s->lab[lab];
 	const char *who = person_label(s->person);
-	int64_t own_s = read_instant(t, dates, "due", source, who), class_s = lateness_worksheet_time(t, dates, "class_due");
+	int64_t own_s = read_instant(t, dates, "due", source, who);
+	int64_t class_s = lateness_worksheet_time(t, dates, "class_due");
 	int64_t extended_s = read_instant(t, dates, "extension", source, who);
 	int64_t cutoff_s = read_instant(t, dates, "cutoff", source, who);
 	int64_t course_s = t->lab[lab].assignment->due.last_s;
@@ -150,7 +151,7 @@ static void take_dates(struct semester *t, size_t lab, struct student *s, const 
 			json_get_int(dates, MOODLE_DELAY, 0));
 }
 
-/* Each delay in Moodle's worksheet narrows down the class's date. Rows of an older worksheet may contradict the rest. */
+/* Each delay in Moodle's worksheet narrows down the class's date. Rows of an older worksheet may disagree. */
 static void narrow_class_date(struct semester *t, size_t lab)
 {
 	struct platform_due all = { TIME_MOODLE, "", 0, INT64_MAX };
@@ -360,18 +361,18 @@ static void warn_of_moodle_zone(struct semester *t)
 void lateness_warn(struct semester *t)
 {
 	for (size_t lab = 0; t->course && lab < t->labs_n; lab++) {
-		bool has_only_marks = false, has_given = false;
+		bool has_only_marks = false, is_addressed = false; /* by the instructor's times, or by a hold */
 		if (!t->lab[lab].named || !late_policy_deducts(&t->lab[lab].assignment->late))
 			continue;
 		for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
 			if (a->lab != lab)
 				continue;
 			has_only_marks |= a->submitted.kind == TIME_CANVAS_ON_TIME && a->current;
-			has_given |= a->given != NULL;
+			is_addressed |= a->given || a->submitted.kind == TIME_CANVAS_LATE;
 			if (a->submitted.kind == TIME_EXACT && strcmp(a->submitted.source, TIME_MOODLE) == 0 && t->course->zone)
 				warn_of_moodle_zone(t);
 		}
-		if (has_only_marks && !has_given)
+		if (has_only_marks && !is_addressed)
 			warning_add(t->warnings, "%s: Canvas's download has no times, and marks work as late by Canvas's own due "
 				"date. Use Canvas's late policy, or pass the assignment's URL with --times", t->lab[lab].name);
 	}

@@ -4,7 +4,8 @@
  *
  *     {"people": [PERSON, ...], "files": [the names in the download], "submitted": the platform's time,
  *      "source": that platform, unless it is Gradescope, "history": Gradescope's other attempts (unseen_attempts.c),
- *      "dates": Gradescope's due dates (lateness.h), "canvas": true if it came from Canvas, "late": true if Canvas marks it so}
+ *      "dates": Gradescope's due dates (lateness.h), "canvas": true if it came from Canvas,
+ *      "late": true if Canvas marks it so}
  *
  * A person has any of these strings: name, canvas_id, anonymous_id, moodle_id (the participant number), number (the
  * institution's student number), login, email, github, section, group, modified, maximum, identifier (the roster's
