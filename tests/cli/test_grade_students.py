@@ -34,7 +34,8 @@ class Records(TermTest):
 
     def test_a_join_of_two_accounts_in_one_worksheet(self):
         self.put({**course(), "m/Pupil A_11_assignsubmission_file": GOOD,
-                  "m.csv": worksheet((11, "new", "", "03-14"), (12, "old", "03-15", ""))})
+                  "m.csv": worksheet((11, "new", "", "03-14"), (12, "old", "03-15", "")).replace(
+                      "grading,", "grading - 1 day 12 hours late,")})
         self.dlab("m", *ONE, "--roster", "m.csv")
         said = self.dlab("--join", "old@example.org,new@example.org")
         self.assertIn("from 8 to 10", said)
