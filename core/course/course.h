@@ -97,6 +97,7 @@ struct assignment {
 	struct late_policy late;    /* with the course's defaults applied */
 	bool challenge;             /* likewise */
 	bool best_attempt;          /* likewise: `attempt: best` */
+	enum { TEAMS_UNDECLARED, TEAMS_YES, TEAMS_NO } teams; /* likewise: whether a roster's groups are teams */
 	struct manual_item *manual;
 	size_t manual_n;
 	struct course_scenario *scenarios;

@@ -70,6 +70,8 @@ static void print_assignment(struct buf *b, const struct assignment *a, enum cou
 	}
 	print_late(b, &a->late);
 	buf_str(b, a->best_attempt ? "attempt: best\n" : "");
+	if (a->teams && audience == COURSE_FOR_GRADERS)
+		buf_printf(b, "teams: %s\n", a->teams == TEAMS_YES ? "yes" : "no");
 	for (size_t i = 0; i < a->manual_n; i++)
 		buf_printf(b, "manual: %s %.10g\n", a->manual[i].name, a->manual[i].points);
 	buf_str(b, a->challenge ? "challenge: yes\n" : "");

@@ -204,6 +204,12 @@ static int set_challenge(struct parser *p, char *value, struct err *e)
 	return p->at->challenge || strcasecmp(value, "no") == 0 ? 0 : expected("yes or no", value, e);
 }
 
+static int set_teams(struct parser *p, char *value, struct err *e)
+{
+	p->at->teams = strcasecmp(value, "yes") == 0 ? TEAMS_YES : TEAMS_NO;
+	return p->at->teams == TEAMS_YES || strcasecmp(value, "no") == 0 ? 0 : expected("yes or no", value, e);
+}
+
 static int begin_assignment(struct parser *p, char *value, struct err *e)
 {
 	struct course *c = p->course;
@@ -428,6 +434,7 @@ static const struct key {
 	{ "cutoff", ANYWHERE, set_cutoff },
 	{ "attempt", ANYWHERE, set_attempt },
 	{ "challenge", ANYWHERE, set_challenge },
+	{ "teams", ANYWHERE, set_teams },
 	{ "assignment", ANYWHERE | REPEATS, begin_assignment },
 	{ "lab", IN_ASSIGNMENT, set_lab },
 	{ "parts", IN_ASSIGNMENT, set_parts },
@@ -450,8 +457,8 @@ static int set_key(struct parser *p, const char *name, char *value, struct err *
 		return err_set(e, "a course file begins with the line `course: %d`", COURSE_FORMAT);
 	if (i == ARRAY_LEN(keys))
 		return expected(p->course->n ? "assignment, lab, title, parts, points, due, late, grace, free days, cutoff, "
-			"attempt, manual, challenge, test, hidden or extension" : "title, timezone, late, grace, free days, "
-			"cutoff, slip days, attempt, extension, challenge or assignment", name, e);
+			"attempt, teams, manual, challenge, test, hidden or extension" : "title, timezone, late, grace, free days, "
+			"cutoff, slip days, attempt, teams, extension, challenge or assignment", name, e);
 	const struct key *k = &keys[i];
 	if (!(k->use & (p->course->n ? IN_ASSIGNMENT : IN_HEAD)))
 		return err_set(e, "`%s:` belongs %s", k->name, p->course->n ? "before the first assignment" :

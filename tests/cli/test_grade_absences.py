@@ -30,6 +30,10 @@ class OverdueTest(CanvasTest):
     def missing(self):
         return [row["student"] for row in self.rows("missing.csv")]
 
+    def declare_teams(self, answer):
+        path = self.folder / "course/course.txt"
+        path.write_text(path.read_text().replace("assignment: one\n", f"assignment: one\nteams: {answer}\n"))
+
     def adjust(self, rows, *words, status=0):
         self.put({"adjust.csv": "student,assignment,item,points,reason\n" + rows})
         return self.dlab("--adjust", "adjust.csv", *words, status=status)
@@ -95,7 +99,7 @@ class Absences(OverdueTest):
 
     def test_a_manual_item_may_be_named_excused(self):
         self.put({**course(one="manual: excused 5"), "first": export("one", ("a", 0, BROKEN))})
-        self.dlab("first", *ONE)
+        self.dlab("first", *ONE, status=3)
         self.adjust("a,one,excused,4,")
         self.assertEqual(self.term("one"), {"a": "4"})
 
@@ -160,9 +164,10 @@ class Latecomers(OverdueTest):
 class Teams(OverdueTest):
     def test_work_under_one_members_name(self):
         self.put({"class/a": GOOD, **roster(a="red", b="red", c="blue", d="blue")})
-        self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv")
+        self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv", status=3)
         self.assertEqual((self.missing(), self.term("one")["b"]), (["c", "d"], "missing"))
         self.put({"class/blue": BROKEN})
+        self.declare_teams("yes")
         self.dlab("class", *ONE, "--roster", "roster.csv")
         self.assertEqual(self.term("one"), {"a": "10", "b": "10", "c": "0", "d": "0"})
 
@@ -179,6 +184,7 @@ class Teams(OverdueTest):
             self.assertEqual(self.term("one"), {"s101": "5", "s102": "5", "s103": "0"}, release)
 
     def test_a_teams_name_with_a_copy_for_each_member(self):
+        self.declare_teams("yes")
         self.put({"class": {"a": GOOD, "b": GOOD}, **roster(a="Team Red", b="Team Red", c="blue", d="blue")})
         self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv")
         self.adjust("team-red,one,,-2,style\nblue,one,score,1,oral exam")
@@ -186,7 +192,7 @@ class Teams(OverdueTest):
 
     def test_a_hold_does_not_name_another_assignments_team(self):
         self.put({**course(one="manual: report 5"), "first": dict.fromkeys("ab", BROKEN), **roster(a="", b="")})
-        self.dlab("first", *ONE, "--roster", "roster.csv")
+        self.dlab("first", *ONE, "--roster", "roster.csv", status=3)
         self.put({"second": dict.fromkeys(["t1", "t2"], BROKEN), **roster(a="t1", b="t2")})
         self.dlab("second", "--labs", "two", "--roster", "roster.csv")
         said = self.adjust("t1,one,report,4,", *ONE, status=3)

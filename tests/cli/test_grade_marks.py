@@ -13,7 +13,7 @@ class Marks(TermTest):
     def setUp(self):
         super().setUp()
         self.put({**COURSE, "class": export("one", ("a", 0, GOOD), ("b", 30, GOOD))})
-        self.dlab("class", "--course", "course", "--labs", "one")
+        self.dlab("class", "--course", "course", "--labs", "one", "--confirm", "missing-points")
 
     def adjust(self, text, labs="one", status=0):
         self.put({"marks.csv": text})
@@ -35,7 +35,7 @@ class Marks(TermTest):
         self.assertEqual(self.term("one"), {"a": "16.46", "b": "held"})
 
     def test_the_students_copy_leaves_marks_out_until_the_course_is_back(self):
-        self.adjust("Email,Report\na@example.org,4\nb@example.org,2\n")
+        self.adjust("Email,Report,Code style\na@example.org,4,0\nb@example.org,2,0\n")
         subprocess.run([self.program, "new", "work", "--course", "course"], cwd=self.folder, env=self.env, check=True,
                        capture_output=True)
         said = self.dlab("--course", "work/.course/1", "--labs", "one", status=3)
@@ -46,7 +46,7 @@ class Marks(TermTest):
     def test_a_score_column_sets_the_score(self):
         self.adjust("Email,Score,Comment\na@example.org,7.5,oral exam\nb@example.org,3,\n", labs="two")
         self.assertEqual(self.term("two"), {"a": "7.5", "b": "3"})
-        self.adjust("Email,Item,Mark,Feedback\na@example.org,Report,4,\n", status=3)
+        self.adjust("Email,Item,Mark,Feedback\na@example.org,Report,4,\na@example.org,code-style,0,\n", status=3)
         self.assertEqual(self.term("one")["a"], "14")
 
     def test_an_unknown_heading_never_gives_extra_credit(self):
@@ -62,7 +62,6 @@ class Marks(TermTest):
             self.assertRegex(self.adjust(text, status=2), error)
         self.assertIn('"kind" is unknown', self.adjust("student,kind,points,reason\na,score,4,r", "two", 2))
         self.assertEqual(self.term("one"), {"a": "10", "b": "8"})
-        self.assertIn("count as extra credit", self.adjust("student,points,reason\na,1,found a bug"))
 
     def test_three_decimals_are_refused_if_thousands_are_possible(self):
         self.put(course(one="manual: report 2000"))
@@ -90,7 +89,7 @@ class Marks(TermTest):
         self.assertEqual(self.scores_on_page("a"), [["one", "10", "", "", "10 of 18 points"]])
         self.put({"second": export("two", ("a", 0, UNREADABLE), ("b", 0, GOOD), first=3)})
         self.dlab("second", "--labs", "two", status=3)
-        self.adjust("student,item,points,reason\nb,report,4.5,\nb,,-1,copied\n", status=3)
+        self.adjust("student,item,points,reason\nb,report,4.5,\nb,code-style,0,\nb,,-1,copied\n", status=3)
         self.assertEqual(self.scores_on_page("b"), [["one", "14.5", "-2", "-1", "11.5 of 18 points"],
                                                     ["two", "10", "", "", "10 of 10 points"],
                                                     ["Total", "24.5", "-2", "-1", "21.5 of 28 points"]])

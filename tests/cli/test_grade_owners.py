@@ -49,7 +49,7 @@ class Owners(OverdueTest):
 
     def test_work_and_extensions_stay_out_of_new_teams(self):
         """The teams are a and b, who share the extension of b, and c and d, who have no work. The others are alone."""
-        extensions = f"extension: b +2 days\nextension: e {FOR_YEARS}"
+        extensions = f"teams: yes\nextension: b +2 days\nextension: e {FOR_YEARS}"
         teams = dict(a="red", b="red", c="blue", d="blue", e="", f="", g="")
         self.put({**course(one=extensions), **roster(**teams), "times.csv": "student,submitted\n" + "".join(
             f"{login},{after_due(30)}\n" for login in "abfg"),
@@ -67,6 +67,7 @@ class Owners(OverdueTest):
 
     def test_sections_and_teams_without_work_may_change(self):
         self.put({"class": {"a": GOOD, "b": BROKEN}, **roster(a="monday", b="monday")})
+        self.declare_teams("no")
         self.dlab("class", *ONE, *ON_TIME, "--roster", "roster.csv")
         self.put(roster(a="friday", b="monday"))
         self.assertNotIn(KEPT, self.dlab("class", *ONE, "--roster", "roster.csv"))
@@ -213,10 +214,9 @@ class OwingNothing(OverdueTest):
         canvas.ids = iter(range(5000, 6000))
         self.hand_in(101, 103)
         self.put({"second.zip": zipped(canvas.download(lambda _: zipped(own_work("two"))))})
-        self.dlab("second.zip", *TWO, "--times", canvas.url)
+        self.dlab("second.zip", *TWO, "--times", canvas.url, status=3)
         del canvas.history[103]
-        said = self.adjust("s101,two,report,4,", *TWO, "--push", canvas.url)
-        self.assertNotIn("no points for report", said)
+        self.adjust("s101,two,report,4,", *TWO, "--push", canvas.url)
         self.assertEqual(self.term("two"), {"s101": "14", "s102": "excused", "s103": "excused"})
         self.assertEqual((self.term("one"), self.missing()), (dict.fromkeys(["s101", "s102", "s103"], "0"), []))
         canvas.history[102] = []
@@ -239,7 +239,7 @@ class OwingNothing(OverdueTest):
         self.adjust("b,two,left,,dropped the course\na,three,report,3,", "--labs", "two,three")
         self.assertEqual([self.term(column)["b"] for column in ("one", "two", "three", "of")],
                          ["10", "excused", "excused", "10"])
-        self.adjust("b,two,left,withdrawn,came back", *TWO)
+        self.adjust("b,two,left,withdrawn,dropped the course", *TWO)
         self.assertEqual([self.term(column)["b"] for column in ("two", "three")], ["missing", "missing"])
 
 

@@ -8,6 +8,8 @@ from term_fixtures import BROKEN, GOOD, ON_TIME, POLICY, TermTest, course, expor
 from test_grade_holds import HoldTest, codes
 
 ONE, TWO = (("--course", "course", "--labs", name) for name in ("one", "two"))
+CORRECTION = ["merge-conflict"]  # another file may be another person's
+UNMARKED = "--confirm", "missing-points"
 
 
 class PromiseTest(TermTest):
@@ -17,13 +19,14 @@ class PromiseTest(TermTest):
         super().setUp()
         self.use_past_due_dates()
         self.put({**course(one="manual: report 5"), "class": {"a": GOOD, "b": BROKEN}})
-        self.dlab("class", *ONE, *ON_TIME)
+        self.dlab("class", *ONE, *ON_TIME, *UNMARKED)
 
-    def adjust(self, file, *rows, out="grades", status=0):
+    def adjust(self, file, *rows, out="grades", status=0, confirm=()):
         """Each row is "student,item,points,reason". Without rows, the file is passed as it is."""
         if rows:
             self.put({file: "\n".join(["student,item,points,reason", *rows, ""])})
-        return self.dlab(*ONE, "--adjust", file, "--out", out, status=status)
+        return self.dlab(*ONE, "--adjust", file, "--out", out, *[f"--confirm={code}" for code in confirm],
+                         status=status)
 
     def score(self):
         return self.term("one")["a"]
@@ -33,17 +36,18 @@ class Adjustments(PromiseTest):
     def test_reasons_add_up_and_old_files_change_nothing(self):
         self.adjust("penalty.csv", "a,,-5,banned library")
         self.assertRegex(self.adjust("bonus.csv", "a,,2,found a mistake"), r"5 to 7: adjustment \+2 \([a-z ]*\)\n")
-        self.assertIn("-3 (banned library) replaces adjustment -5", self.adjust("appeal.csv", "a,,-3,banned library"))
+        self.assertIn("-3 (banned library) replaces adjustment -5",
+                      self.adjust("appeal.csv", "a,,-3,banned library", confirm=CORRECTION))
         self.assertIn("skipped the adjustment of a", self.adjust("penalty.csv"))
         self.assertEqual(self.score(), "9")
-        self.adjust("penalty.csv", "a,,-4,banned library")
+        self.adjust("penalty.csv", "a,,-4,banned library", confirm=CORRECTION)
         self.assertEqual(self.score(), "8")
         self.dlab("--undo", "2")
         self.assertEqual(self.score(), "8")
 
     def test_an_old_marking_sheet_keeps_a_later_correction(self):
         self.adjust("marks.csv", "a,report,2,", "b,report,1,", "everyone,one/one,full,unfair")
-        self.adjust("appeal.csv", "a,report,4,", "everyone,one/one,withdrawn,")
+        self.adjust("appeal.csv", "a,report,4,", "everyone,one/one,withdrawn,", confirm=CORRECTION)
         self.adjust("marks.csv", "a,report,2,", "b,report,3,", "everyone,one/one,full,unfair")
         self.assertEqual(self.term("one"), {"a": "14", "b": "3"})
         self.dlab(*ONE, "--forget", "adjustments", "--adjust", "marks.csv")
@@ -51,11 +55,11 @@ class Adjustments(PromiseTest):
 
     def test_withdrawn_cancels_one_row(self):
         self.adjust("both.csv", "a,,-5,copied", "a,,-1,style")
-        self.assertIn("give its reason", self.adjust("1.csv", "a,,withdrawn,appeal", status=2))
+        self.assertIn("give the reason", self.adjust("1.csv", "a,,withdrawn,appeal", status=2))
         for file in "2.csv", "3.csv":
             self.adjust(file, "a,,withdrawn,style")
             self.assertEqual(self.score(), "5")
-        self.adjust("1.csv")
+        self.adjust("1.csv", "a,,withdrawn,copied")
         self.adjust("bonus.csv", "a,,2,extra task")
         for file in "1.csv", "both.csv":
             self.assertIn("No score changed", self.adjust(file))
@@ -63,12 +67,10 @@ class Adjustments(PromiseTest):
 
     def test_withdrawn_does_not_cancel_a_row_in_place_of_a_former_one(self):
         self.adjust("first.csv", "a,,-5,copied", "b,score,9,oral")
-        self.adjust("second.csv", "b,score,7,resit")
-        said = self.adjust("third.csv", "a,,withdrawn,appeal", "b,score,withdrawn,Oral")
-        self.assertRegex(said, r'Warning: .*"appeal".*"copied"\nWarning: .*skipped .*"Oral".*"resit"')
-        self.assertEqual(self.term("one"), {"a": "10", "b": "7"})
+        self.adjust("first.csv", "b,score,7,resit")
+        self.assertIn("score 7 (resit)", self.adjust("third.csv", "b,score,withdrawn,Oral", status=2))
         self.adjust("bonus.csv", "a,,1,effort")
-        self.adjust("fourth.csv", "a,,withdrawn,copied", "b,score,withdrawn,a mistake")
+        self.adjust("fourth.csv", "a,,withdrawn,copied", "b,score,withdrawn,Resit")
         self.assertEqual(self.term("one"), {"a": "11", "b": "0"})
 
     def test_a_reason_that_is_reworded_twice(self):
@@ -77,18 +79,20 @@ class Adjustments(PromiseTest):
         self.assertIn('"library" in place of "lib"', self.adjust("1.csv", "a,,withdrawn,libr", status=3))
         self.adjust("2.csv", "a,,withdrawn,lib")
         self.adjust("first.csv", "a,,-2,library", "a,,-1,style")
-        self.adjust("appeal.csv", "a,,-0.5,style")
+        self.adjust("appeal.csv", "a,,-0.5,style", confirm=CORRECTION)
         self.assertEqual(self.score(), "7.5")
         self.assertIn('"library" in place of "lib"', self.dlab("--undo", "6", status=3))
 
     def test_an_adjustment_gives_missing_work_no_score(self):
         self.put({"roster.csv": "Username\na\nb\nc\nd\ne\nf\ng\n"})
         self.dlab(*ONE, "--roster", "roster.csv")
-        rows = "a,,2,effort", "c,,-2,style", "d,,2,effort", "e,score,8,by email", "f,report,3,", "g,,0,never came"
-        self.assertIn("c has no work", self.adjust("first.csv", *rows, "a,report,0,", "b,report,0,"))
+        self.assertIn("c has no work", self.adjust("first.csv", "c,,-2,style", status=2))
+        self.adjust("first.csv", "a,,2,effort", "e,score,8,by email", "f,report,3,", "g,,0,never came", "a,report,0,",
+                    "b,report,0,")
         self.assertEqual([self.term("one")[name] for name in "cdefg"], ["missing", "missing", "8", "3", "0"])
         self.assertEqual([row["student"] for row in self.rows("missing.csv")], ["c", "d"])
         self.adjust("grades/missing.csv")
+        self.adjust("bonus.csv", "c,,-2,style", "d,,2,effort")
         self.assertEqual([self.term("one")[name] for name in "acd"], ["12", "0", "2"])
         self.adjust("second.csv", "a,report,withdrawn,", status=3)
         self.dlab("--undo", "1")
@@ -101,7 +105,8 @@ class Adjustments(PromiseTest):
             self.dlab(*ONE, "--roster", "roster.csv", "--times", file)
         self.put({"late.csv": "student,days\na,2\nc,3\nb,1\n"})
         for download in [], ["late"], ["class"]:
-            self.assertEqual(self.dlab(*download, *ONE, "--times", "late.csv").count("skipped the time of"), 2)
+            said = self.dlab(*download, *ONE, "--times", "late.csv", *UNMARKED)
+            self.assertEqual(said.count("skipped the time of"), 2)
         self.dlab("--undo", "2")  # which replays all runs
         self.assertEqual(self.term("one"), {"a": "10", "b": "0", "c": "9"})
         self.put({"late.csv": "student,days\na,4\n"})
@@ -136,7 +141,7 @@ class Adjustments(PromiseTest):
         self.adjust("first.csv", 'a,,-5,"Zo\u00eb\'s ""fast"" library"')
         respelled = "zoe\u0308\u2019s\u00a0\u201cfast\u201d library"
         self.assertIn("No score changed", self.adjust("first.csv", f"a,,-5,{respelled}"))
-        self.adjust("appeal.csv", f"a,,-3,{respelled}")
+        self.adjust("appeal.csv", f"a,,-3,{respelled}", confirm=CORRECTION)
         self.assertIn("skipped the adjustment of a", self.adjust("first.csv"))
         self.assertEqual(self.score(), "7")
 
@@ -146,7 +151,7 @@ class Adjustments(PromiseTest):
         self.adjust("grades/missing.csv")
         self.adjust("bonus.csv", "c,,2,a good question")
         self.assertEqual(self.term("one")["c"], "2")
-        self.dlab("late", *ONE, "--times", "times.csv")
+        self.dlab("late", *ONE, "--times", "times.csv", *UNMARKED)
         self.assertEqual(self.term("one")["c"], "11")
         self.assertNotIn("not submitted when", self.output("students/c/index.html"))
 
@@ -290,7 +295,7 @@ class Upgrade(TermTest):
         self.dlab(*ONE, "--confirm", "changed-after-deadline")
         self.put({"new.csv": "student,points,reason\nb,1,effort\n"})
         for file in "new.csv", "penalty.csv", "appeal.csv", "bonus.csv", "penalty.csv":
-            self.dlab(*ONE, "--adjust", file)
+            self.dlab(*ONE, "--adjust", file, "--confirm", "other-maximum")
             self.assertEqual(self.term("one"), {**self.scores, "b": "11"}, file)
         self.dlab(*ONE, "--forget", "adjustments", "--adjust", "penalty.csv")
         self.assertEqual(self.term("one"), {"a": "5", "b": "6", "c": "7"})

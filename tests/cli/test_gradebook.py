@@ -57,8 +57,8 @@ class Identities(TermTest):
     def test_a_team_submits_under_a_members_name(self):
         self.use_past_due_dates()
         self.put({**course(), "class/a": BROKEN, "roster.csv": "Username,Group\na,Red\nb,Red\n"})
-        said = self.dlab("class", *ONE, "--roster", "roster.csv")
-        self.assertRegex(said, r"Left out: b\.\n.*name it after the group")
+        said = self.dlab("class", *ONE, "--roster", "roster.csv", status=3)
+        self.assertRegex(said, r"Left out: b\.\n.*name the work after the group")
 
     def test_teams_in_a_roster_change(self):
         self.use_past_due_dates()
@@ -209,8 +209,8 @@ class Terms(TermTest):
         self.put({**course("late: 2% per hour\n", one="manual: report 5"),
                   "class": export("one", ("a b", 4.5, GOOD), ("c", 0, UNREADABLE)),
                   "1.csv": COLUMNS + '"Pupil A, Pupil B",one,report,"3,5",<b>thin\nb,,,-20,copied\nc,,score,7,oral\n',
-                  "2.csv": COLUMNS + "b,one,,withdrawn,appeal\na,one,waiver,,illness\n"})
-        self.assertIn("2 students have no points for report", self.dlab("class", *ONE, status=3))
+                  "2.csv": COLUMNS + "b,one,,withdrawn,copied\na,one,waiver,,illness\n"})
+        self.dlab("class", *ONE, "--confirm", "missing-points", status=3)
         self.assertEqual(self.term("total"), {"a": "9", "b": "9", "c": ""})
         self.assertIn("from 9 to 12.5: report 3.5 (<b>thin)", self.dlab("--adjust", "1.csv", "--dry-run"))
         self.assertIn("from 9 to 12.5", self.dlab("--adjust", "1.csv"))
@@ -230,7 +230,7 @@ class Terms(TermTest):
                            "c,one,score,2,r": "an earlier row", "a,four,,1,r": 'graded for "four"'}.items():
             self.put({"bad.csv": f"{COLUMNS}c,one,score,1,valid\n{row}\n"})
             self.assertRegex(self.dlab("--adjust", "bad.csv", status=2), f"bad.csv: row 3: .*{error}")
-        self.assertIn("adjustment -20 (copied) was withdrawn: appeal", self.dlab("--adjust", "2.csv"))
+        self.assertIn("adjustment -20 (copied) was withdrawn", self.dlab("--adjust", "2.csv"))
         self.assertEqual(self.term("one"), {"a": "13.5", "b": "12.5", "c": "7"})
         self.assertRegex(self.dlab("--history", "b@example.org"),
                          "(?s)With Pupil A.*Graded .*Graded .*no score to 9.*9 to 0.*0 to 12.5")

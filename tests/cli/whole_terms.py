@@ -167,11 +167,17 @@ class WholeTerm:
         for a in self.assignments:
             lines += [f"assignment: {a.name}", "lab: echo", "parts: one", f"points: {POINTS}", f"due: {a.due:%F %R}"]
             lines += [f"manual: report {REPORT}"] * ("manual points" in a.events)
+            lines += ["teams: yes"] * ("own copies" in a.events and "teams" in a.events)
+            lines += ["teams: no"] * ("sections" in a.events and "teams" not in a.events)
             lines += [f"extension: {self.id_of(user)} +{hours} hours" for user, hours in a.extensions.items()
                       if not self.extends_on_platform(a)]
         return "\n".join(lines) + "\n"
 
     def run(self, *words):
+        """The instructor returns the tests' points before the reports are marked, and means a bonus as extra credit."""
+        [a] = [a for a in self.assignments if a.name == words[words.index("--labs") + 1]]
+        words += ("--confirm", "missing-points") * ("manual points" in a.events and not a.marks)
+        words += ("--confirm", "other-maximum") * bool(a.adjustments)
         said = self.test.dlab(*words, status=(0, 2, 3))
         if self.test.status == 2:  # a small class may happen to hand in the last assignment's files again
             self.test.assertRegex(said, r"(\d+) of its \1 submissions were graded for .* add --yes")
@@ -255,11 +261,13 @@ class WholeTerm:
         """The manual says to enter 0 for a missing report."""
         for team in a.teams:
             a.marks.update(dict.fromkeys(team, self.random.randint(1, REPORT) * (team in a.work)))
+        a.marks.update(dict.fromkeys(a.excused, 0))
         self.test.put({"marks.csv": f"Student,Report ({REPORT})\n" + "".join(
             f"{self.id_of(user)},{mark}\n" for user, mark in a.marks.items())})
         self.step(a, "--adjust", "marks.csv")
 
     def put_adjustments(self, a, file, team, points, reason):
+        team = [user for user in team if user not in a.excused]
         for user in team:
             a.adjustments.setdefault(user, {})[reason] = 0 if points == "withdrawn" else points
         self.test.put({file: "student,points,reason\n" + "".join(
@@ -273,7 +281,7 @@ class WholeTerm:
         self.step(a, *self.put_adjustments(a, "bonus.csv", team, 1, "found a mistake"))
         points = self.random.choice([-2, "withdrawn", None, None])
         if points:
-            self.step(a, *self.put_adjustments(a, "appeal.csv", team, points, "copied"))
+            self.step(a, *self.put_adjustments(a, "appeal.csv", team, points, "copied"), "--confirm", "merge-conflict")
         else:
             a.reworded = team
             self.step(a, *self.put_adjustments(a, penalty, team, -4, "did not credit a source"))

@@ -563,11 +563,8 @@ static bool removes_a_score(const json_t *changes)
 	return false;
 }
 
-static int report_changes(const struct grade_session *s, struct semester *t, struct err *e)
+static int report_changes(const struct grade_session *s, struct semester *t, const json_t *changes, struct err *e)
 {
-	const json_t *changes = score_changes_find(t, e);
-	if (!changes)
-		return -1;
 	grade_show_changes(score_changes_mark_held(t, changes), s->o.dry_run);
 	if (s->o.amendment.undo && json_array_size(changes) && !s->o.dry_run && !s->o.push)
 		puts("If you have imported or pushed these scores, send them again.");
@@ -652,13 +649,16 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 		rc = missing_work_report(&r, &check, s->unused_zeros, e);
 	if (rc == 0 && !check.push && !s->o.push && !s->o.parts && exports_to_canvas(&r))
 		warn_of_unchecked_import(s, &r);
+	const json_t *changes = NULL;
+	if (rc == 0 && !t->untested && !(changes = score_changes_find(t, e)))
+		rc = -1;
 	warnings_remove_repeated(s->class.warnings);
 	if (rc == 0 && !s->o.dry_run)
 		rc = write_results(s, &r, &check, e);
 	grade_show_routine(s->hidden_repairs, grade_show_warnings(s->class.warnings, s->o.verbose || s->o.dry_run));
 	size_t missing = rc == 0 ? grade_show_problems(&r) : 0;
 	if (rc == 0 && !t->untested)
-		rc = report_changes(s, t, e);
+		rc = report_changes(s, t, changes, e);
 	if (!s->o.dry_run && output_files_record(&r, rc == 0 ? e : &(struct err){ "" }) != 0)
 		rc = -1;
 	if (rc == 0 && !s->o.dry_run)

@@ -119,7 +119,7 @@ static json_t *add_entry(const struct csv_table *t, size_t row, const char *item
 	const char *student = csv_table_get(t, row, "student"), *reason = csv_table_get(t, row, "reason");
 	json_t *name = csv_lowercase(item), *entry = json_pack("{s:I, s:o, s:o, s:s}", "row", (json_int_t)row + 1,
 		"student", csv_unformat_number(student, ","), "assignment", csv_lowercase(csv_table_get(t, row, "assignment")),
-		"reason", *reason ? reason : "no comment");
+		"reason", *reason ? reason : NO_REASON);
 	item = json_string_value(name);
 	const char *slash = strchr(item, '/');
 	int rc = *student ? read_value(item, points, entry, e) :

@@ -18,6 +18,9 @@
 
 #include "json.h"
 
+/* The reason of a row that gives none. */
+#define NO_REASON "no comment"
+
 /* Returns an owned array of {row, student, assignment, item, reason}, each with "points", "attempt", "regrade",
  * "withdrawn" or none of these. NULL and an error that names the row. `warnings` is an array of strings.
  *

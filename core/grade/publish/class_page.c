@@ -230,15 +230,7 @@ static void add_warnings(struct buf *b, const struct class_results *r, const jso
 
 /* --- scores --- */
 
-static void add_adjustment(struct buf *b, const char *format, const char *item, const json_t *rows)
-{
-	struct buf text = BUF_EMPTY;
-	adjustment_print(&text, item, rows);
-	grade_html(b, format, buf_cstr(&text));
-	buf_done(&text);
-}
-
-static void add_lab_notes(struct buf *b, const struct semester *t, const struct student_lab *s)
+static void add_lab_notes(struct buf *b, struct semester *t, const struct student_lab *s)
 {
 	const char *item;
 	json_t *rows;
@@ -252,7 +244,7 @@ static void add_lab_notes(struct buf *b, const struct semester *t, const struct 
 		grade_html(b, "<div>attempt %d counts</div>", attempt_number(s, s->counted));
 	json_object_foreach(s->adjustments, item, rows)
 		if (!json_get(json_array_get(rows, 0), "everyone"))
-			add_adjustment(b, "<div>%s</div>", item, rows);
+			grade_html(b, "<div>%s</div>", adjustment_text(t, item, rows));
 }
 
 static bool has_hidden_tests(const struct assignment *a)
@@ -356,7 +348,7 @@ static int add_lab_view(struct buf *b, struct view *v, bool is_first, const char
 	begin_view(b, v->lab->name, v->lab->name, is_first);
 	add_summary(b, v);
 	json_object_foreach(v->lab->regrades, item, rows)
-		add_adjustment(b, "<p>Regrade: %s</p>\n", item, rows);
+		grade_html(b, "<p>Regrade: %s</p>\n", adjustment_text(v->class->term, item, rows));
 	if (v->class->graded) {
 		buf_str(b, "<div class=\"columns\">\n");
 		add_distribution(b, v);

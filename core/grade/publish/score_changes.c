@@ -45,12 +45,8 @@ static json_t *basis_of(struct semester *t, const struct student_lab *s)
 		person_set(basis, "possible", number_text(t, s->counted->possible));
 		person_set(basis, "late", json_text(s->late, "summary"));
 	}
-	json_object_foreach(s->adjustments, item, rows) {
-		struct buf text = BUF_EMPTY;
-		adjustment_print(&text, item, rows);
-		person_set(json_get(basis, "items"), item, buf_cstr(&text));
-		buf_done(&text);
-	}
+	json_object_foreach(s->adjustments, item, rows)
+		person_set(json_get(basis, "items"), item, adjustment_text(t, item, rows));
 	return basis;
 }
 
@@ -115,16 +111,14 @@ static void remove_kept_rows(struct semester *t, const struct student_lab *s, js
 {
 	json_t *row, *both[] = { before, now };
 	for (size_t i = 0; (row = json_array_get(json_get(s->adjustments, "adjustment"), i)); i++) {
-		struct buf text = BUF_EMPTY;
-		adjustment_print(&text, "adjustment", semester_own(t, json_pack("[O]", row)));
+		const char *text = adjustment_text(t, "adjustment", semester_own(t, json_pack("[O]", row)));
 		for (size_t k = 0; k < ARRAY_LEN(both); k++) {
-			const char *rest = list_without(&t->arena, json_text(both[k], "adjustment"), buf_cstr(&text));
+			const char *rest = list_without(&t->arena, json_text(both[k], "adjustment"), text);
 			if (!rest)
 				break;
 			json_object_del(both[k], "adjustment");
 			person_set(both[k], "adjustment", rest);
 		}
-		buf_done(&text);
 	}
 }
 
@@ -232,6 +226,22 @@ static bool decisions_differ(struct semester *t, const struct student_lab *s, co
 	return before && (differs(before, now, "late") || !json_equal(json_get(before, "items"), json_get(now, "items")));
 }
 
+/* A waiver for punctual work, or a deduction from 0 points, is not refused, because later work may need it. A mark or a
+ * `score` has its effect even if it equals what the score already had. */
+static void warn_of_idle_entries(struct semester *t, const struct student *student, size_t lab)
+{
+	const struct student_lab *s = &student->lab[lab];
+	const char *subject;
+	json_t *decision;
+	json_object_foreach(s->decisions, subject, decision) {
+		const json_t *row = decision_row(decision);
+		bool sets_points = s->scored && json_get(row, "points") && !json_get(decision, "subject");
+		if (row && decision_is_new(t, decision) && !s->hold_codes && !sets_points && !json_get(row, "everyone"))
+			warning_add(t->warnings, "%s: the %s of %s is stored, but changes no score now", t->lab[lab].name,
+				decision_text(t, decision), semester_student_label(t, student));
+	}
+}
+
 static void compare_lab(struct semester *t, size_t lab, json_t *const *reported, bool strict, bool only_points,
 	json_t *changes)
 {
@@ -243,8 +253,10 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 		const json_t *before = reported[i * t->labs_n + lab];
 		const char *old = json_text(before, "points"), *new = score_text(t, &s->lab[lab]);
 		struct buf reason = BUF_EMPTY;
-		if (strcmp(old, new) == 0 && !(strict && decisions_differ(t, &s->lab[lab], before)))
+		if (strcmp(old, new) == 0 && !(strict && decisions_differ(t, &s->lab[lab], before))) {
+			warn_of_idle_entries(t, s, lab);
 			continue;
+		}
 		if (only_points && !*old && s->lab[lab].problem && !(s->lab[lab].ungraded && s->lab[lab].ungraded->current))
 			continue;
 		explain(&reason, t, lab, &s->lab[lab], before);

@@ -10,6 +10,7 @@
 #include "identity.h"
 #include "roster.h"
 #include "semester_attempts.h"
+#include "semester_teams.h"
 
 static bool has_anonymous_work(const struct semester *t, size_t lab)
 {
@@ -27,19 +28,9 @@ static bool is_missing(const struct class_results *r, size_t student, size_t lab
 	return s->lab[lab].roster_row || (r->row_of[student] && !json_get(s->person, "moodle_id"));
 }
 
-/* The team may have handed in its work under another member's name. */
-static void warn_of_missing_group(struct semester *t, const struct student *s, size_t lab)
-{
-	const char *group = person_get(s->lab[lab].roster_row, "group");
-	if (*group)
-		warning_add(t->warnings, "%s: \"%s\" is in the roster but has no submission, and none is named after the "
-			"group \"%s\"", t->lab[lab].name, semester_student_label(t, s), group);
-}
-
 static bool teammate_has_work(const struct semester *t, const struct student_lab *s, size_t lab)
 {
-	bool is_roster_group = !json_get(s->roster_row, "moodle_id") && !json_get(s->roster_row, ROSTER_CANVAS_FILES);
-	for (size_t i = 0; s->team && is_roster_group && i < t->students_n; i++) {
+	for (size_t i = 0; team_is_from_roster(s) && i < t->students_n; i++) {
 		const struct student_lab *other = &t->student[i].lab[lab];
 		if (other->attempts_n && other->team && strcmp(other->team, s->team) == 0 && other->attempt[0]->members_n == 1)
 			return true;
@@ -90,7 +81,6 @@ static struct absentees find_absentees(struct class_results *r, const char *titl
 			file_list_add(a, &found.with_teammate, label);
 		} else {
 			file_list_add(a, &found.missing, label);
-			warn_of_missing_group(t, s, lab);
 			add_zero(rows, t, s, lab);
 		}
 	}
@@ -105,8 +95,8 @@ static void report_absentees(struct arena *a, struct export_check *check, const 
 		{ found.excused, "Left out", "you have excused some students",
 		  "Excuse them on your platform too, which may still have a score for them." },
 		{ found.with_teammate, "Left out", "some students have no submission, but a member of their group has",
-		  arena_printf(a, "If that is the team's work, name it after the group and grade it again. Otherwise give them "
-			"0 points: %s FILE", adjust) },
+		  arena_printf(a, "If that is the team's work, write `teams: yes` in course.txt, or name the work after the "
+			"group. Otherwise write `teams: no`, or give them 0 points: %s FILE", adjust) },
 		{ found.unseen, "Not graded", "the platform lists work that was in no download",
 		  "Download the submissions again, and grade them." },
 		{ found.entered, "Left as they are", "the platform has scores for some students without a submission",

@@ -19,6 +19,8 @@
 #define BUILT_IN_ITEMS "adjustment score waiver attempt left"
 #define EVERYONE "everyone everybody all *"
 
+enum { DEFAULT_POINTS = 100 };
+
 static double points_of(const json_t *row)
 {
 	return json_number_value(json_get(row, "points"));
@@ -42,7 +44,7 @@ static bool is_excuse(const char *item, const json_t *row)
 
 static int find_lab(const struct semester *t, const json_t *row, size_t *lab, struct err *e)
 {
-	const char *name = json_get_string(row, "assignment", "");
+	const char *name = json_text(row, "assignment");
 	size_t n = 0;
 	for (size_t i = 0; i < t->labs_n; i++)
 		if (*name ? strcmp(t->lab[i].name, name) == 0 : t->lab[i].named) {
@@ -50,7 +52,7 @@ static int find_lab(const struct semester *t, const json_t *row, size_t *lab, st
 			n++;
 		}
 	for (size_t i = 0; i < t->labs_n && semester_lab_named(t, name) == t->labs_n; i++)
-		if (item_is_test(json_get_string(row, "item", "")) &&
+		if (item_is_test(json_text(row, "item")) &&
 		    strcmp(assignment_lab(t->lab[i].rubric, t->lab[i].name), name) == 0) { /* as `dlab test` names it */
 			*lab = i;
 			n++;
@@ -74,12 +76,14 @@ static int check_ignored_cells(const struct semester_lab *lab, const json_t *row
 	return 0;
 }
 
-/* lab->possible is set only later, with the scores. */
-static double points_possible(const struct semester_lab *lab)
+double adjustments_points_possible(const struct semester_lab *lab)
 {
 	const struct assignment *a = lab->assignment;
-	double points = a ? a->points : json_number_value(json_get(json_get(lab->rubric, "labs"), lab->name));
-	for (size_t i = 0; a && i < a->manual_n; i++)
+	const json_t *asked = json_get(json_get(lab->rubric, "labs"), lab->name);
+	if (!a)
+		return asked ? json_number_value(asked) : DEFAULT_POINTS;
+	double points = a->points;
+	for (size_t i = 0; i < a->manual_n; i++)
 		points += a->manual[i].points;
 	return points;
 }
@@ -87,11 +91,11 @@ static double points_possible(const struct semester_lab *lab)
 /* What the file alone leaves open (adjustments_file.h). */
 static int check_reading(const struct semester_lab *lab, const json_t *row, struct err *e)
 {
-	const char *item = json_get_string(row, "item", ""), *heading = json_get_string(row, "heading", NULL);
+	const char *item = json_text(row, "item"), *heading = json_get_string(row, "heading", NULL);
 	const char *manual = lab->assignment && lab->assignment->manual_n ? lab->assignment->manual[0].name : NULL;
-	if (json_get(row, "thousands") && fabs(points_of(row)) * 1000 <= 2 * points_possible(lab))
+	if (json_get(row, "thousands") && fabs(points_of(row)) * 1000 <= 2 * adjustments_points_possible(lab))
 		return err_set(e, "\"%s\" could have three decimals or a thousands separator; write two decimals or none",
-			json_get_string(row, "thousands", ""));
+			json_text(row, "thousands"));
 	if (heading && manual && word_in(item, "score"))
 		return err_set(e, "the column \"%s\" could be the whole score of %s, or the mark for %s; rename it \"%s\", or "
 			"add a column \"item\" with \"score\"", heading, lab->name, manual, manual);
@@ -103,7 +107,7 @@ static int check_reading(const struct semester_lab *lab, const json_t *row, stru
 
 static int check_item(const struct semester_lab *lab, const json_t *row, struct err *e)
 {
-	const char *item = json_get_string(row, "item", "");
+	const char *item = json_text(row, "item");
 	const struct manual_item *manual = manual_item(lab, item);
 	if (is_excuse(item, row))
 		return 0;
@@ -146,7 +150,7 @@ static json_t *tests_of(struct semester *t, size_t lab, struct err *e)
 /* Sets the row's item to the name in the reports. A test that no longer exists can still be withdrawn. */
 static int name_test(struct semester *t, size_t lab, json_t *tests, json_t *row, struct err *e)
 {
-	const char *item = json_get_string(row, "item", ""), *name = t->lab[lab].name, *test;
+	const char *item = json_text(row, "item"), *name = t->lab[lab].name, *test;
 	const char *prefix = path_parent(&t->arena, item), *wanted = path_join(&t->arena, name, path_name(item));
 	bool of_lab = !*prefix || word_in(prefix, name) || word_in(prefix, assignment_lab(t->lab[lab].rubric, name));
 	struct buf all = BUF_EMPTY;
@@ -205,7 +209,7 @@ static bool keeps_a_test(struct semester *t, size_t lab, const struct student *s
 static int add_to_fact(struct semester *t, size_t lab, const struct student *s, const json_t *row, json_t *facts,
 	struct err *e)
 {
-	const char *item = json_get_string(row, "item", ""), *label = s ? semester_student_label(t, s) : "everyone";
+	const char *item = json_text(row, "item"), *label = s ? semester_student_label(t, s) : "everyone";
 	const char *key = key_of(t, lab, s, item);
 	const char *attempt = s ? numbered_attempt(&s->lab[lab], json_get_int(row, "attempt", 0)) : NULL;
 	if (json_get(row, "attempt") && !attempt)
@@ -215,6 +219,8 @@ static int add_to_fact(struct semester *t, size_t lab, const struct student *s, 
 	if (!json_get(facts, key))
 		json_object_set_new_nocheck(facts, key, json_pack("{s:s, s:s, s:O*, s:o*, s:[]}", "lab", t->lab[lab].name,
 			"item", item, "person", s ? s->person : NULL, "student", s ? json_integer(s - t->student) : NULL, "rows"));
+	json_object_set_new(json_get(facts, key), "entry",
+		json_pack("{s:O, s:f}", "row", json_get(row, "row"), "of", adjustments_points_possible(&t->lab[lab])));
 	json_array_append_new(json_get(json_get(facts, key), "rows"), json_pack("{s:O, s:O*, s:s*, s:O*, s:o*, s:O*}",
 		"reason", json_get(row, "reason"), "points", json_get(row, "points"), "attempt", attempt,
 		"regrade", json_get(row, "regrade"), "everyone", s ? NULL : json_true(),
@@ -230,9 +236,6 @@ static int add_regrade(struct semester *t, size_t lab, const struct student *s, 
 		return -1;
 	if (regrade_drops(row) && !keeps_a_test(t, lab, s, tests, facts))
 		return err_set(e, "no test of %s would be left to take its points; write \"full\" instead", t->lab[lab].name);
-	if (s && !s->lab[lab].attempts_n)
-		warning_add(t->warnings, "%s: %s has no work, so the regrade has no effect yet", t->lab[lab].name,
-			semester_student_label(t, s));
 	return 0;
 }
 
@@ -250,22 +253,22 @@ static void warn_of_other_team(struct semester *t, size_t lab, const struct stud
 static int take_row(struct semester *t, json_t *row, json_t *const *found, json_t *facts, struct err *e)
 {
 	size_t lab = 0;
-	bool is_regrade = json_get(row, "regrade") || item_is_test(json_get_string(row, "item", ""));
+	bool is_regrade = json_get(row, "regrade") || item_is_test(json_text(row, "item"));
 	if (find_lab(t, row, &lab, e) != 0 || check_reading(&t->lab[lab], row, e) != 0 ||
 	    (!is_regrade && check_item(&t->lab[lab], row, e) != 0))
 		return -1;
-	if (json_get(row, "ignored") && points_of(row) > 0 && t->lab[lab].assignment && t->lab[lab].assignment->manual_n)
-		warning_add(t->warnings, "%s: the points count as extra credit. If they are marks, head their column \"%s\"",
-			t->lab[lab].name, t->lab[lab].assignment->manual[0].name);
-	const char *name = json_get_string(row, "student", "");
+	const char *name = json_text(row, "student");
 	const json_t *students = json_get(found[lab], name);
 	if (is_regrade && word_in(name, EVERYONE) && json_is_array(students) && !json_array_size(students))
 		return add_regrade(t, lab, NULL, row, facts, e);
 	if (!json_array_size(students))
 		return err_set(e, "\"%s\" matches %s", name, json_is_null(students) ?
 			"several students; write an ID or email address" : "no student in the submissions or the roster");
-	if (json_array_size(students) == 1)
-		warn_of_other_team(t, lab, semester_found_student(t, students, 0), name);
+	if (json_array_size(students) == 1) {
+		const struct student *s = semester_found_student(t, students, 0);
+		warn_of_other_team(t, lab, s, name);
+		json_object_update_new(row, json_pack("{s:s, s:O}", "lab", t->lab[lab].name, "person", s->person));
+	}
 	for (size_t i = 0; i < json_array_size(students); i++) {
 		const struct student *s = semester_found_student(t, students, i);
 		if ((is_regrade ? add_regrade(t, lab, s, row, facts, e) : add_to_fact(t, lab, s, row, facts, e)) != 0)
@@ -274,26 +277,49 @@ static int take_row(struct semester *t, json_t *row, json_t *const *found, json_
 	return 0;
 }
 
+/* Looks at the term with the whole file in it, because another row may give the score or end the excuse. A sheet may
+ * have a 0 for an excused student, which loses nothing. */
+static int check_effect(struct semester *t, const json_t *row, struct err *e)
+{
+	const struct student_lab *s = semester_find_work(t, row);
+	if (!s || (points_of(row) == 0 && !json_get(row, "regrade")) ||
+	    !decision_is_new(t, decision_about(t, s, json_text(row, "item"), json_text(row, "reason"))))
+		return 0;
+	if (adjustment_excuse(s))
+		return err_set(e, "%s is excused, so these points would not count. Remove the row, or withdraw the excuse",
+			json_text(row, "student"));
+	return s->attempts_n || decisions_give_points(s) ? 0 : err_set(e, "%s has no work, so there is no score to "
+		"change. To set one, use the item \"score\"", json_text(row, "student"));
+}
+
 int adjustments_store(struct semester *t, const json_t *rows, const char *path, struct err *e)
 {
+	if (!json_array_size(rows))
+		return 0;
 	json_t *names = semester_own(t, json_object()), *facts = semester_own(t, json_object()), *row;
 	json_t *found[SEMESTER_LABS_MAX] = { NULL };
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
-		json_object_set(names, json_get_string(row, "student", ""), row);
+		json_object_set(names, json_text(row, "student"), row);
 	for (size_t lab = 0; lab < t->labs_n; lab++)
 		found[lab] = semester_find_students(t, lab, names);
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
 		if (take_row(t, row, found, facts, e) != 0)
 			return err_wrap(e, "row %lld", (long long)json_get_int(row, "row", 0));
-	return decisions_store(t, facts, path, e);
+	if (decisions_store(t, facts, path, e) != 0 || adjustments_load(t, e) != 0)
+		return -1;
+	absences_find(t);
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+		if (check_effect(t, row, e) != 0)
+			return err_wrap(e, "row %lld", (long long)json_get_int(row, "row", 0));
+	return 0;
 }
 
 /* --- applying --- */
 
 static void give_fact(struct semester *t, size_t lab, struct student_lab *s, json_t *fact)
 {
-	const char *item = json_get_string(fact, "item", "");
-	const json_t *row = json_array_get(json_get(fact, "rows"), 0);
+	const char *item = json_text(fact, "item");
+	const json_t *row = decision_row(fact);
 	if (!row || manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS) || item_is_test(item) ||
 	    is_excuse(item, row))
 		decision_apply(t, s, fact);
@@ -331,7 +357,7 @@ static void load_for_teammates(struct semester *t, size_t lab, json_t *fact)
 		return;
 	const struct student_lab *s = &t->student[named].lab[lab];
 	const json_t *row = adjustment_of(s, json_text(fact, "item"));
-	bool is_current = item_is_additive(json_text(fact, "item")) || row == json_array_get(json_get(fact, "rows"), 0);
+	bool is_current = item_is_additive(json_text(fact, "item")) || row == decision_row(fact);
 	if (!row || !is_current || is_excuse(json_text(fact, "item"), row) ||
 	    !*person_get(s->roster_row, ROSTER_CANVAS_SHARED))
 		return;
@@ -342,7 +368,7 @@ static void load_for_teammates(struct semester *t, size_t lab, json_t *fact)
 
 static void load_for_everyone(struct semester *t, size_t lab, json_t *fact)
 {
-	const char *item = json_get_string(fact, "item", "");
+	const char *item = json_text(fact, "item");
 	if (json_array_size(json_get(fact, "rows")))
 		json_object_set(t->lab[lab].regrades, item, json_get(fact, "rows"));
 	for (struct student *s = t->student; s < t->student + t->students_n; s++)
@@ -360,7 +386,7 @@ int adjustments_load(struct semester *t, struct err *e)
 	const char *key;
 	for (size_t i = 0; i < ARRAY_LEN(passes); i++)
 		json_object_foreach(facts, key, fact) {
-			size_t lab = semester_lab_named(t, json_get_string(fact, "lab", ""));
+			size_t lab = semester_lab_named(t, json_text(fact, "lab"));
 			if (lab < t->labs_n && json_get(fact, "rows") && passes[i].is_for_everyone == !json_get(fact, "person"))
 				passes[i].load(t, lab, fact);
 		}
@@ -414,27 +440,31 @@ double adjustments_apply(struct semester *t, size_t lab, const struct student_la
 			json_get_string(row, "reason", "not graded yet"));
 	}
 	for (size_t i = 0; (row = json_array_get(json_get(s->adjustments, "adjustment"), i)); i++)
-		points += add_grade(grades, name, "adjustment", points_of(row), 0, json_get_string(row, "reason", ""));
+		points += add_grade(grades, name, "adjustment", points_of(row), 0, json_text(row, "reason"));
 	row = adjustment_of(s, "score");
 	if (row)
 		add_grade(grades, name, "score", points_of(row) - points, 0, arena_printf(&t->arena,
-			"the score is set to %g: %s", points_of(row), json_get_string(row, "reason", "")));
+			"the score is set to %g: %s", points_of(row), json_text(row, "reason")));
 	else if (points < 0)
 		add_grade(grades, name, "score", -points, 0, "a score is never below 0");
 	return row ? points_of(row) : points < 0 ? 0 : points;
 }
 
-void adjustment_print(struct buf *b, const char *item, const json_t *rows)
+const char *adjustment_text(struct semester *t, const char *item, const json_t *rows)
 {
+	struct buf b = BUF_EMPTY;
 	const json_t *row;
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
-		buf_printf(b, "%s%s", i ? ", " : "", word_in(item, "attempt") ? "choice of attempt" : item);
+		buf_printf(&b, "%s%s", i ? ", " : "", word_in(item, "attempt") ? "choice of attempt" : item);
 		if (json_get(row, "points"))
-			buf_printf(b, word_in(item, "adjustment") ? " %+.9g" : " %.9g", points_of(row));
+			buf_printf(&b, word_in(item, "adjustment") ? " %+.9g" : " %.9g", points_of(row));
 		if (item_is_test(item)) {
-			buf_char(b, ' ');
-			regrade_print(b, row);
+			buf_char(&b, ' ');
+			regrade_print(&b, row);
 		}
-		buf_printf(b, " (%s)", json_get_string(row, "reason", ""));
+		buf_printf(&b, " (%s)", json_text(row, "reason"));
 	}
+	const char *text = arena_printf(&t->arena, "%s", buf_cstr(&b));
+	buf_done(&b);
+	return text;
 }

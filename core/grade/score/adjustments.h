@@ -8,7 +8,8 @@
 
 #include "semester.h"
 
-/* Fails, and names the row, unless each row has one lab, one student or team, and a valid item. */
+/* Fails, and names the row, unless each row has one lab, one student or team, and a valid item. A new row with
+ * points must also have a score to change. */
 int adjustments_store(struct semester *, const json_t *rows, const char *path, struct err *);
 int adjustments_load(struct semester *, struct err *);
 /* The item's first row, or NULL. */
@@ -21,7 +22,9 @@ bool adjustments_are_personal(const struct student_lab *);
  * `tested` is what the tests earned after lateness; NULL if there are no results. */
 double adjustments_apply(struct semester *, size_t lab, const struct student_lab *, const double *tested,
 	struct buf *grades);
-/* Appends "report 17.5 (REASON)" for one item's rows. */
-void adjustment_print(struct buf *, const char *item, const json_t *rows);
+/* "report 17.5 (REASON)" for one item's rows. */
+const char *adjustment_text(struct semester *, const char *item, const json_t *rows);
+/* Those of the tests and the manual items. Unlike lab->possible, it is known before the scores. */
+double adjustments_points_possible(const struct semester_lab *);
 
 #endif

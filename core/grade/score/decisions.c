@@ -3,6 +3,8 @@
 #include <stdlib.h>
 
 #include "absences.h"
+#include "adjustments.h"
+#include "adjustments_file.h"
 #include "grade_runs.h"
 #include "identity.h"
 #include "person_name.h"
@@ -22,14 +24,37 @@ static const char *subject_of(struct semester *t, const char *item, const char *
 	return item_is_additive(item) ? arena_printf(&t->arena, ADDITIVE " %s", reason) : item;
 }
 
-static json_t *decision_for(struct semester *t, const struct student_lab *s, const char *reason)
+json_t *decision_about(struct semester *t, const struct student_lab *s, const char *item, const char *reason)
 {
-	return json_get(s->decisions, subject_of(t, ADDITIVE, reason));
+	return json_get(s->decisions, subject_of(t, item, reason));
 }
 
-static bool same_reason(const char *reason, const char *other)
+static json_t *decision_for(struct semester *t, const struct student_lab *s, const char *reason)
 {
-	return strcmp(reason, other) == 0 || same_title(reason, other);
+	return decision_about(t, s, ADDITIVE, reason);
+}
+
+json_t *decision_row(const json_t *decision)
+{
+	return json_array_get(json_get(decision, "rows"), 0);
+}
+
+const char *decision_text(struct semester *t, const json_t *decision)
+{
+	return decision_row(decision) ? adjustment_text(t, json_text(decision, "item"), json_get(decision, "rows")) :
+		"a withdrawal";
+}
+
+bool decision_is_new(const struct semester *t, const json_t *decision)
+{
+	return *t->ledger.run && strcmp(json_text(json_get(decision, "entry"), "run"), t->ledger.run) == 0;
+}
+
+bool entry_follows(const json_t *entry, const json_t *decision)
+{
+	const json_t *other = json_get(decision, "entry");
+	int64_t delay = json_get_int(entry, "time", 0) - json_get_int(other, "time", 0);
+	return delay ? delay > 0 : json_get_int(entry, "row", 0) > json_get_int(other, "row", 0);
 }
 
 static json_t *find_reason(const json_t *rows, const char *reason)
@@ -70,7 +95,7 @@ void decision_drop(struct semester *t, struct student_lab *s, const char *reason
 static void apply_additive(struct semester *t, struct student_lab *s, json_t *fact)
 {
 	const char *reason = json_text(fact, "subject");
-	replace_row(t, s, reason, json_array_get(json_get(fact, "rows"), 0), json_get(fact, "file"));
+	replace_row(t, s, reason, decision_row(fact), json_get(fact, "file"));
 	json_object_set_nocheck(s->decisions, subject_of(t, ADDITIVE, reason), fact);
 }
 
@@ -92,8 +117,8 @@ static void apply_old_format(struct semester *t, struct student_lab *s, const js
 		}
 	for (size_t i = 0; i == 0 || i < json_array_size(rows); i++) {
 		json_t *row = json_array_get(rows, i);
-		apply_additive(t, s, semester_own(t, json_pack("{s:s, s:s, s:[O*]}", "item", ADDITIVE,
-			"subject", json_text(row ? row : fact, "reason"), "rows", row)));
+		apply_additive(t, s, semester_own(t, json_pack("{s:s, s:s, s:[O*], s:O*}", "item", ADDITIVE,
+			"subject", json_text(row ? row : fact, "reason"), "rows", row, "entry", json_get(fact, "entry"))));
 	}
 }
 
@@ -106,8 +131,6 @@ void decision_apply(struct semester *t, struct student_lab *s, json_t *fact)
 		s->adjustments = semester_own(t, json_object());
 		s->withdrawals = semester_own(t, json_object());
 	}
-	if (!json_array_size(rows))
-		json_object_set(s->withdrawals, item, json_get(fact, "reason"));
 	if (item_is_additive(item)) {
 		if (json_get(fact, "subject"))
 			apply_additive(t, s, fact);
@@ -130,7 +153,7 @@ void decisions_share(struct semester *t, const struct student_lab *from, struct 
 	json_t *own;
 	bool has_old_format = false;
 	json_object_foreach(teammate->decisions, subject, own)
-		has_old_format |= is_of_old_format(own) && !is_missing_zero(json_array_get(json_get(own, "rows"), 0));
+		has_old_format |= is_of_old_format(own) && !is_missing_zero(decision_row(own));
 	for (size_t i = 0; (row = json_array_get(json_get(from->adjustments, ADDITIVE), i)); i++) {
 		const char *reason = json_text(row, "reason");
 		json_t *decision = decision_for(t, from, reason);
@@ -145,7 +168,7 @@ bool decisions_give_points(const struct student_lab *s)
 	const char *subject;
 	json_t *decision;
 	json_object_foreach(s->decisions, subject, decision)
-		if (json_get(json_array_get(json_get(decision, "rows"), 0), "points") && !json_get(decision, "needs_work"))
+		if (json_get(decision_row(decision), "points") && !json_get(decision, "needs_work"))
 			return true;
 	return false;
 }
@@ -183,7 +206,7 @@ static bool could_be_same(struct semester *t, const json_t *old, const json_t *n
 {
 	const json_t *original;
 	bool is_related = rewords(new, json_text(old, "subject")) || (json_get(old, "file") && json_get(new, "file") &&
-		looks_same(json_array_get(json_get(new, "rows"), 0), json_array_get(json_get(old, "rows"), 0)));
+		looks_same(decision_row(new), decision_row(old)));
 	for (size_t i = 0; (original = json_array_get(json_get(old, "rewords"), i)); i++)
 		is_related |= rewords(new, json_text(original, "reason"));
 	return is_related && !was_beside(t, old, new) && !was_beside(t, new, old);
@@ -210,7 +233,7 @@ struct file {
 	struct semester *term;
 	const char *path, *id;
 	json_t *stored;    /* the facts before this run */
-	const json_t *runs;
+	const json_t *author;
 	json_t *given;     /* maps group_id to what the file said when it was last passed */
 	json_t *originals; /* the ids of the files that it repeats a row of, as keys */
 };
@@ -247,13 +270,12 @@ static struct group group_of(const struct file *f, const char *key, json_t *abou
 
 static json_t *current_decision(const struct group *g, const char *reason)
 {
-	return g->in ? json_get(g->in->decisions, subject_of(g->file->term, g->item, reason)) :
-		json_get(g->file->stored, g->key);
+	return g->in ? decision_about(g->file->term, g->in, g->item, reason) : json_get(g->file->stored, g->key);
 }
 
 static const json_t *counting_rows(const struct group *g)
 {
-	return g->in && item_is_additive(g->item) ? json_get(g->in->adjustments, ADDITIVE) : NULL;
+	return g->in ? json_get(g->in->adjustments, g->item) : NULL;
 }
 
 static const char *row_hash(struct semester *t, const json_t *row)
@@ -323,52 +345,34 @@ static void add_relations(const struct group *g, const json_t *row, const json_t
 	json_decref(originals);
 }
 
-/* Whether any run has stored a row of this group with the reason. */
-static bool had_reason(const struct group *g, const char *reason)
+/* A mark needs no reason, and then the item alone names it. */
+static bool withdraws(const char *reason, const json_t *row)
+{
+	const char *own = json_text(row, "reason");
+	return row && (strcmp(own, reason) == 0 || same_title(own, reason) || strcmp(own, NO_REASON) == 0 ||
+		strcmp(reason, NO_REASON) == 0);
+}
+
+/* The file is refused if it may mean another row. Otherwise it is probably being passed to a new gradebook. */
+static int refuse_withdrawal(const struct group *g, const char *reason, bool is_repeat, struct err *e)
 {
 	struct semester *t = g->file->term;
-	const json_t *run, *fact, *row;
-	for (size_t i = 0; (run = json_array_get(g->file->runs, i)); i++)
-		for (size_t k = 0; (fact = json_array_get(json_get(json_get(run, "inputs"), "facts"), k)); k++)
-			for (size_t n = 0; (row = json_array_get(json_get(json_get(fact, "value"), "rows"), n)); n++)
-				if (same_reason(json_text(row, "reason"), reason) &&
-				    strcmp(group_id(t, json_get(fact, "value")), group_id(t, g->about)) == 0)
-					return true;
-	return false;
-}
-
-/* A withdrawal's reason may explain it, instead of naming the row that counts. But it must not name a former row. */
-static bool may_withdraw(const struct group *g, const char *reason, const json_t *row)
-{
-	json_t *warnings = g->file->term->warnings;
-	if (!row || same_reason(json_text(row, "reason"), reason))
-		return true;
-	bool is_former = had_reason(g, reason);
-	if (is_former)
-		warning_add(warnings, "%s: skipped the withdrawal of the %s \"%s\" of %s, which no longer counts. To withdraw "
-			"\"%s\", give that reason", g->lab, g->item, reason, g->label, json_text(row, "reason"));
-	else if (*reason && *json_text(row, "reason"))
-		warning_add(warnings, "%s: %s has no %s \"%s\", so that row withdraws their only one, \"%s\"", g->lab, g->label,
-			g->item, reason, json_text(row, "reason"));
-	return !is_former;
-}
-
-/* For a withdrawal whose reason is not that of a row. Leaves `subject` NULL if there is nothing to withdraw. */
-static int find_only_row(const struct group *g, const char **subject, struct err *e)
-{
 	const json_t *rows = counting_rows(g), *row;
-	*subject = NULL;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
-		if (!is_unlisted(g, row) && !(is_missing_zero(row) && json_array_size(rows) == 1))
-			continue;
-		if (*subject)
-			return err_set(e, "%s has several adjustments in %s, such as \"%s\" and \"%s\"; to withdraw one, give its "
-				"reason", g->label, g->lab, *subject, json_text(row, "reason"));
-		*subject = json_text(row, "reason");
-	}
-	if (!*subject)
-		warning_add(g->file->term->warnings, "%s: %s has no adjustment to withdraw", g->lab, g->label);
+	const char *problem = arena_printf(&t->arena, "%s has no %s \"%s\" to withdraw%s%s", g->label, g->item, reason,
+		rows ? "; give the reason in " : "", adjustment_text(t, g->item, rows));
+	for (size_t i = 0; !is_repeat && (row = json_array_get(rows, i)); i++)
+		if (is_unlisted(g, row))
+			return err_set(e, "%s: %s", g->lab, problem);
+	warning_add(t->warnings, "%s: skipped a row, because %s", g->lab, problem);
 	return 0;
+}
+
+/* A team's decision, which Canvas's download gives to all members, may be overridden for one of them. */
+static bool is_of_other_source(const struct group *g, const json_t *decision)
+{
+	const struct file *f = g->file;
+	return semester_find_work(f->term, decision) == g->in && (strcmp(json_text(decision, "file"), f->id) != 0 ||
+		!json_equal(json_get(json_get(decision, "entry"), "author"), f->author));
 }
 
 static json_t *new_fact(const struct group *g, const char *file)
@@ -380,35 +384,38 @@ static json_t *new_fact(const struct group *g, const char *file)
 static int store_row(const struct group *g, json_t *row, struct err *e)
 {
 	struct semester *t = g->file->term;
-	const char *subject = json_text(row, "reason"), *key = g->key;
+	const char *reason = json_text(row, "reason"), *key = g->key;
+	const json_t *current = current_decision(g, reason), *counting = decision_row(current);
+	const json_t *points = json_get(row, "points"), *former_points = json_get(counting, "points");
 	bool is_withdrawal = json_get(row, "withdrawn"), is_repeat = strcmp(former_row(g, row), row_hash(t, row)) == 0;
-	if (is_withdrawal && item_is_additive(g->item) && !current_decision(g, subject)) {
-		int rc = is_repeat ? 0 : find_only_row(g, &subject, e);
-		if (rc != 0 || is_repeat || !subject)
-			return rc;
-	}
-	const json_t *current = current_decision(g, subject);
 	json_t *rows = semester_own(t, json_pack("[O*]", is_withdrawal ? NULL : row));
-	if (is_repeat && !json_equal(rows, json_get(current, "rows"))) {
-		decisions_warn_of_skipped(t, g->lab, arena_printf(&t->arena, "%s of %s (%s) in %s", g->item, g->label, subject,
+	bool is_known = json_equal(rows, json_get(current, "rows")), is_zero = json_number_value(points) == 0;
+	if (is_withdrawal && !is_known && !withdraws(reason, counting))
+		return refuse_withdrawal(g, reason, is_repeat, e);
+	if (is_repeat && !is_known) {
+		decisions_warn_of_skipped(t, g->lab, arena_printf(&t->arena, "%s of %s (%s) in %s", g->item, g->label, reason,
 			g->file->path));
 		return 0;
 	}
-	const json_t *counting = json_array_get(json_get(current, "rows"), 0);
-	if (is_withdrawal && !may_withdraw(g, json_text(row, "reason"), counting))
-		return 0;
-	json_t *fact = new_fact(g, is_repeat ? json_get_string(current, "file", g->file->id) : g->file->id);
-	json_object_set(fact, "reason", json_get(row, "reason"));
+	json_t *fact = semester_own(t,
+		new_fact(g, is_repeat ? json_get_string(current, "file", g->file->id) : g->file->id));
 	json_object_set(fact, "rows", rows);
+	json_object_set(fact, "entry", json_get(is_known ? current : g->about, "entry"));
 	if (item_is_additive(g->item)) {
-		json_object_set_new(fact, "subject", json_string_nocheck(subject));
+		if (points && is_zero && !counting && g->in->attempts_n && !is_missing_zero(row))
+			return err_set(e, "%s: %s has work, so adding 0 points (%s) changes nothing. To set the score, add a "
+				"column \"item\" with \"score\"", g->lab, g->label, reason);
+		json_object_set(fact, "subject", json_get(row, "reason"));
 		add_relations(g, row, current, fact);
-		bool scored_alone = json_number_value(json_get(counting, "points")) != 0 && !json_get(current, "needs_work");
-		if (json_number_value(json_get(row, "points")) != 0 && !scored_alone)
+		bool scored_alone = json_number_value(former_points) != 0 && !json_get(current, "needs_work");
+		if (!is_zero && !scored_alone)
 			json_object_set_new(fact, "needs_work", json_true());
-		key = arena_printf(&t->arena, "%s for %s", key, ledger_hash(&t->arena, subject));
+		key = arena_printf(&t->arena, "%s for %s", key, ledger_hash(&t->arena, reason));
 	}
-	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
+	if (points && former_points && !json_equal(points, former_points) && is_of_other_source(g, current) &&
+	    dispute_raise(t, subject_of(t, g->item, reason), current, fact, e) != 0)
+		return -1;
+	return ledger_put_fact(&t->ledger, FACT_DECISION, key, json_incref(fact), e);
 }
 
 static int store_group(const struct group *g, struct err *e)
@@ -479,7 +486,7 @@ static void find_history(const struct file *f, json_t *groups)
 			adopt_known_spelling(&g, row);
 			const json_t *current = current_decision(&g, json_text(row, "reason"));
 			const char *file = json_text(current, "file");
-			if (json_equal(row, json_array_get(json_get(current, "rows"), 0)) && strcmp(file, f->id) != 0)
+			if (json_equal(row, decision_row(current)) && strcmp(file, f->id) != 0)
 				json_object_set_new(f->originals, file, json_true());
 		}
 	}
@@ -502,18 +509,17 @@ void decisions_warn_of_skipped(struct semester *t, const char *lab, const char *
 
 int decisions_store(struct semester *t, json_t *groups, const char *path, struct err *e)
 {
-	if (!json_object_size(groups))
-		return 0;
+	const json_t *runs = semester_own(t, grade_runs(&t->ledger, e)); /* the current one is the last */
 	const struct file f = { .term = t, .path = path, .id = decisions_file_id(&t->arena, path),
 		.stored = semester_own(t, ledger_facts(&t->ledger, FACT_DECISION, e)),
-		.runs = semester_own(t, grade_runs(&t->ledger, e)),
+		.author = json_get(json_array_get(runs, json_array_size(runs) - 1), "author"),
 		.given = semester_own(t, json_object()), .originals = semester_own(t, json_object()) };
 	const char *key;
 	json_t *about;
-	if (!f.stored || !f.runs)
+	if (!f.stored || !runs)
 		return -1;
-	for (size_t i = 0; i < json_array_size(f.runs); i++)
-		find_old_history(&f, json_array_get(f.runs, i));
+	for (size_t i = 0; i < json_array_size(runs); i++)
+		find_old_history(&f, json_array_get(runs, i));
 	find_history(&f, groups);
 	json_object_foreach(groups, key, about) {
 		const struct group g = group_of(&f, key, about);

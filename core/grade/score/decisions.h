@@ -2,12 +2,16 @@
  *
  * Each row of an adjustments file decides one subject for a student in a lab. The subject is the row's item, and for
  * an addition or deduction also its reason. Every subject has its own fact, so different subjects add up across files,
- * runs and merges, and only a later row about the same subject replaces a decision.
+ * runs and merges, and only a later row about the same subject replaces a decision. That row is a correction if it
+ * comes from the same file and the same account. Other points from anywhere else may be a second person's, and open a
+ * dispute.
  *
- *     a decision     {lab, item, person, reason, rows, file}; `rows` is empty if it was withdrawn. An addition or
+ *     a decision     {lab, item, person, rows, file}; `rows` is empty if it was withdrawn. An addition or
  *                    deduction also has `subject`, its reason; `rewords`, the rows that it may replace; `beside`, the
  *                    hashes of the reasons that a file listed with it; and `needs_work`, unless it is 0 or corrects a
  *                    decision of formats up to 6
+ *     its `entry`    {run, author, time, row, of}: where its rows were first entered, and the points possible then.
+ *                    Repeating the rows keeps it. Releases up to 0.12.0 stored neither `row` nor `of`
  *     a file's rows  {lab, item, person, file, given}: what the file said about the item when it was last passed
  *
  * Formats up to 6 have one fact without a `file` for all of a student's additions and deductions. It replaces the
@@ -22,13 +26,23 @@
 
 /* Whether rows of this item add up. */
 bool item_is_additive(const char *item);
-/* Stores a file's rows. `groups` maps the key of a lab, item and student to {lab, item, person, rows}, and has no
- * person for everyone. Each row is as in adjustments.h, or {reason, withdrawn}. */
+/* Stores a file's rows. `groups` maps the key of a lab, item and student to {lab, item, person, rows, entry}, and has
+ * no person for everyone. Each row is as in adjustments.h, or {reason, withdrawn}. */
 int decisions_store(struct semester *, json_t *groups, const char *path, struct err *);
 /* A row that its file had last time does not take back what another file has said since. This also applies to times
  * (semester_update.h). Files are told apart by their ids, and `row` describes the row that is skipped. */
 const char *decisions_file_id(struct arena *, const char *path);
 void decisions_warn_of_skipped(struct semester *, const char *lab, const char *row);
+/* The student's decision about the subject of a row; or NULL. */
+json_t *decision_about(struct semester *, const struct student_lab *, const char *item, const char *reason);
+/* NULL if the decision was withdrawn. */
+json_t *decision_row(const json_t *decision);
+/* "report 17.5 (REASON)" */
+const char *decision_text(struct semester *, const json_t *decision);
+/* The current run has entered it, and not merely repeated it. */
+bool decision_is_new(const struct semester *, const json_t *decision);
+/* Compares a decision's `entry` or a ledger entry with the `entry` of another decision. */
+bool entry_follows(const json_t *entry, const json_t *decision);
 /* Whether the student gets a score even without work. An addition or deduction only changes a score. */
 bool decisions_give_points(const struct student_lab *);
 /* Applies a decision to a student. Later calls override earlier ones. */
@@ -41,10 +55,10 @@ void decision_drop(struct semester *, struct student_lab *, const char *reason);
 void decisions_each_rewording(struct semester *, const struct student_lab *,
 	void (*found)(void *ctx, const char *old, const char *new), void *ctx);
 
-/* --- disputes.c: what merged copies of a gradebook disagree about (ledger_merge.h).
+/* --- disputes.c: what two files, or merged copies of a gradebook (ledger_merge.h), disagree about.
  *
- * The merge stores a fact {lab, person, reason, state} for each student and lab. `state` has a fingerprint of each
- * disputed decision as it counted after the merge. The dispute is open while any of those is unchanged, so it ends when
+ * A dispute is a fact {lab, person, reason, state} about one student and lab. `state` has a fingerprint of each
+ * disputed decision as it counted afterwards. The dispute is open while any of those is unchanged, so it ends when
  * someone enters them again, and not with an unrelated adjustment. */
 
 #define FACT_DISPUTE "dispute"
@@ -52,6 +66,9 @@ void decisions_each_rewording(struct semester *, const struct student_lab *,
 /* The `state` for a student's work as it counts, and as it would count in another order of the runs. Owned. */
 json_t *dispute_state(struct semester *, const struct student_lab *counts, const struct student_lab *other);
 bool dispute_is_open(struct semester *, const struct student_lab *, json_t *state);
+/* Stores a dispute about `new`, which replaces the student's decision `old`. If `old` is in a dispute that has not been
+ * confirmed, `new` settles that one instead. */
+int dispute_raise(struct semester *, const char *subject, const json_t *old, const json_t *new, struct err *);
 /* Stores the values of `disputes` as facts of the current run. */
 int disputes_store(const struct ledger *, json_t *disputes, struct err *);
 

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "grade_runs.h"
 #include "semester_attempts.h"
 
 /* The lateness of the attempt that counts, and what its tests earned. No decision has these subjects. */
@@ -16,14 +17,21 @@ static void add_fingerprint(struct semester *t, json_t *all, const char *subject
 	json_decref(values);
 }
 
-/* With `by_file`, the same value counts as a change if another file gives it. The term owns the result. */
+/* With `by_file`, the same value counts as a change if another file gives it. */
+static json_t *add_decision(struct semester *t, json_t *all, const char *subject, const json_t *decision, bool by_file)
+{
+	add_fingerprint(t, all, subject,
+		json_pack("[O, O*]", json_get(decision, "rows"), by_file ? json_get(decision, "file") : NULL));
+	return all;
+}
+
+/* The term owns the result. */
 static json_t *fingerprints(struct semester *t, const struct student_lab *s, bool by_file)
 {
 	json_t *all = semester_own(t, json_object()), *decision;
 	const char *subject;
 	json_object_foreach(s->decisions, subject, decision)
-		add_fingerprint(t, all, subject,
-			json_pack("[O, O*]", json_get(decision, "rows"), by_file ? json_get(decision, "file") : NULL));
+		add_decision(t, all, subject, decision, by_file);
 	const char *attempt = s->counted ? attempt_id(s->counted) : "";
 	add_fingerprint(t, all, LATENESS, json_pack("[s, s]", attempt, json_text(s->late, "summary")));
 	add_fingerprint(t, all, TESTS, json_pack("[s, f]", attempt, s->counted ? s->counted->earned : 0.0));
@@ -58,6 +66,35 @@ bool dispute_is_open(struct semester *t, const struct student_lab *s, json_t *st
 		if (json_equal(value, json_get(now, subject)))
 			return true;
 	return false;
+}
+
+/* The key of a confirmation has the hash of the dispute's state. */
+static bool is_confirmed(struct semester *t, const json_t *state)
+{
+	return json_array_size(semester_own(t, gradebook_select(t->ledger.book, "SELECT 1 FROM facts WHERE kind = '"
+		FACT_CONFIRMED "' AND instr(key, ?1)", SQL_TEXTS(ledger_hash(&t->arena, ledger_json_text(&t->arena, state))),
+		&(struct err){ "" })));
+}
+
+int dispute_raise(struct semester *t, const char *subject, const json_t *old, const json_t *new, struct err *e)
+{
+	const json_t *before = add_decision(t, semester_own(t, json_object()), subject, old, true);
+	json_t *disputes = ledger_facts(&t->ledger, FACT_DISPUTE, e), *dispute;
+	const char *key, *hash = ledger_hash(&t->arena, subject);
+	bool settles = false;
+	if (!disputes)
+		return -1;
+	json_object_foreach(disputes, key, dispute)
+		settles |= json_equal(json_get(json_get(dispute, "state"), hash), json_get(before, hash)) &&
+			semester_find_work(t, dispute) == semester_find_work(t, new) &&
+			!is_confirmed(t, json_get(dispute, "state"));
+	key = arena_printf(&t->arena, "%s row %zu", t->ledger.run, json_object_size(disputes));
+	json_decref(disputes);
+	const char *reason = arena_printf(&t->arena, "it would have %s, which %s entered earlier",
+		decision_text(t, old), json_text(json_get(old, "entry"), "author"));
+	return settles ? 0 : ledger_put_fact(&t->ledger, FACT_DISPUTE, key, json_pack("{s:O, s:O, s:s, s:o}",
+		"lab", json_get(new, "lab"), "person", json_get(new, "person"), "reason", reason,
+		"state", add_decision(t, json_object(), subject, new, true)), e);
 }
 
 int disputes_store(const struct ledger *l, json_t *disputes, struct err *e)

@@ -44,10 +44,16 @@ json_t *ledger_parse_column(const struct ledger *l, json_t *rows, const char *co
 
 /* --- facts --- */
 
+/* SQL: when a run began, as an integer that JSON keeps exactly. */
+#define RUN_TIME "CAST(runs.recorded * 1e9 AS INTEGER)"
+
+/* A decision learns from its run who entered it, and when (decisions.h). */
 json_t *ledger_facts(const struct ledger *l, const char *kind, struct err *e)
 {
-	json_t *rows = ledger_parse_column(l, gradebook_select(l->book, "SELECT key, value FROM facts WHERE kind = ?1 AND "
-		"value NOT NULL ORDER BY recorded, rowid", SQL_TEXTS(kind), e), "value", e);
+	json_t *rows = ledger_parse_column(l, gradebook_select(l->book, "SELECT key, iif(kind = 'adjustments' AND "
+		"json_valid(value), json_insert(value, '$.entry.run', run, '$.entry.author', author, '$.entry.time', " RUN_TIME
+		"), value) AS value FROM facts LEFT JOIN runs ON runs.id = run WHERE kind = ?1 AND value NOT NULL "
+		"ORDER BY facts.recorded, facts.rowid", SQL_TEXTS(kind), e), "value", e);
 	json_t *facts = rows ? json_object() : NULL, *row;
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
 		json_object_set_nocheck(facts, json_text(row, "key"), json_get(row, "value"));
@@ -220,8 +226,8 @@ int ledger_settle(const struct ledger *l, struct err *e)
 json_t *ledger_entries(const struct ledger *l, struct err *e)
 {
 	json_t *rows = gradebook_select(l->book, "SELECT id, run, who, lab, datetime(recorded) AS graded, source, seed, "
-		"setup, build, facts, digest, problem, replays, notes FROM ledger WHERE position NOT NULL ORDER BY position",
-		NULL, 0, e);
+		"setup, build, facts, digest, problem, replays, notes, (SELECT " RUN_TIME " FROM runs WHERE runs.id = run) "
+		"AS time FROM ledger WHERE position NOT NULL ORDER BY position", NULL, 0, e);
 	return ledger_parse_column(l, ledger_parse_column(l, rows, "facts", e), "notes", e);
 }
 

@@ -62,11 +62,8 @@ static int sum_regraded(struct semester *t, struct student_lab *s, struct err *e
 
 static void set_possible(const struct semester *t, struct semester_lab *lab)
 {
-	if (!t->course || t->course->audience != COURSE_ORIGINAL)
-		return; /* an autograder shows only what it can award */
-	lab->possible = lab->assignment->points;
-	for (size_t i = 0; i < lab->assignment->manual_n; i++)
-		lab->possible += lab->assignment->manual[i].points;
+	if (t->course && t->course->audience == COURSE_ORIGINAL) /* an autograder shows only what it can award */
+		lab->possible = adjustments_points_possible(lab);
 }
 
 /* --- one student in one lab --- */
@@ -283,31 +280,11 @@ static void warn_of_attempt(struct semester *t, const struct student *student, c
 			s->counted->who, a->who);
 }
 
-static void warn_of_manual_items(struct semester *t, size_t lab)
-{
-	const struct assignment *a = t->lab[lab].assignment;
-	for (size_t k = 0; k < a->manual_n; k++) {
-		size_t n = 0;
-		for (size_t i = 0; i < t->students_n; i++) {
-			const struct student_lab *s = &t->student[i].lab[lab];
-			bool is_settled = s->excuse || adjustment_of(s, "score") || is_missing_zero(adjustment_of(s, "adjustment"));
-			n += s->scored && !is_settled && !adjustment_of(s, a->manual[k].name);
-		}
-		if (n)
-			warning_add(t->warnings,
-				"%s: %zu student%s no points for %s yet, which counts as 0; enter them with --adjust",
-				a->name, n, n == 1 ? " has" : "s have", a->manual[k].name);
-	}
-}
-
 static void warn_of_student(struct semester *t, const struct student *student, size_t lab)
 {
 	const struct student_lab *s = &student->lab[lab];
 	for (size_t i = 0; i < s->attempts_n; i++)
 		warn_of_attempt(t, student, s->attempt[i]);
-	if (t->lab[lab].named && !s->scored && !s->attempts_n && !s->excuse && adjustment_of(s, "adjustment"))
-		warning_add(t->warnings, "%s: %s has no work, so their adjustment has no effect yet. To set a score, use the "
-			"item `score`", t->lab[lab].name, semester_student_label(t, student));
 	if (s->counted && t->lab[lab].named && json_get(s->roster_row, "draft"))
 		warning_add(t->warnings, "%s: the work of %s is a draft in Moodle, and was never submitted. It was graded all "
 			"the same", t->lab[lab].name, semester_student_label(t, student));
@@ -343,7 +320,5 @@ void semester_scores_warn(struct semester *t)
 			warn_of_student(t, &t->student[i], lab);
 		if (!t->untested)
 			warn_of_different_tests(t, lab);
-		if (t->course && t->course->audience == COURSE_ORIGINAL)
-			warn_of_manual_items(t, lab);
 	}
 }

@@ -134,41 +134,16 @@ const char *team_of_row(struct semester *t, const json_t *person)
 	return arena_printf(&t->arena, "roster %s", folded(t, group));
 }
 
+bool team_is_from_roster(const struct student_lab *s)
+{
+	return s->team && !json_get(s->roster_row, "moodle_id") && !*person_get(s->roster_row, ROSTER_CANVAS_TEAM);
+}
+
 /* The digest of the tests follows a "+". */
 static const char *files_of(struct semester *t, const struct attempt *a)
 {
 	const char *digest = json_text(a->entry, "digest");
 	return arena_printf(&t->arena, "%.*s", (int)strcspn(digest, "+"), digest);
-}
-
-/* A roster has replaced the one submitter of the download by several. */
-static bool is_named_after_group(const struct attempt *a)
-{
-	return json_array_size(json_get(json_get(a->entry, "facts"), "people")) > 1 && !identity_person(a->identity, 1);
-}
-
-static bool has_group_submission(const struct semester *t, size_t lab)
-{
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
-		if (is_in_lab(a, lab) && is_named_after_group(a))
-			return true;
-	return false;
-}
-
-static bool groups_work_apart(struct semester *t, size_t lab)
-{
-	json_t *files_by_group = semester_own(t, json_object());
-	for (const struct student *student = t->student; student < t->student + t->students_n; student++) {
-		const struct student_lab *s = &student->lab[lab];
-		const char *group = s->attempts_n ? team_of_row(t, s->roster_row) : NULL;
-		if (!group)
-			continue;
-		const char *files = files_of(t, s->attempt[s->attempts_n - 1]);
-		if (!*files || strcmp(json_get_string(files_by_group, group, files), files) != 0)
-			return true;
-		json_object_set_new_nocheck(files_by_group, group, json_string(files));
-	}
-	return false;
 }
 
 static void name_teams(struct semester *t, size_t lab, bool groups_are_teams)
@@ -200,21 +175,23 @@ static void link_group_copies(struct semester *t, size_t lab, bool groups_are_te
 /* --- members whom the download does not name --- */
 
 /* Canvas gives a group's score to those who joined it later. Moodle shows the group's time in each member's row. A
- * roster's group has no such fact, so a submission under one member's name stays theirs unless others have a team's. */
-static bool shares_work(const struct student_lab *s, const struct attempt *a, bool has_team_names)
+ * roster's group has no such fact, so the course must say that it is a team. */
+static bool shares_work(struct semester *t, const struct student_lab *s, const struct attempt *a)
 {
 	const json_t *submitter = json_array_get(a->people, 0);
 	if (*person_get(s->roster_row, ROSTER_CANVAS_TEAM))
 		return *person_get(s->roster_row, ROSTER_CANVAS_SHARED) && !*person_get(s->roster_row, ROSTER_CANVAS_FILES);
 	if (json_get(s->roster_row, "moodle_id"))
 		return json_equal(json_get(s->roster_row, "submitted"), json_get(submitter, "submitted"));
-	return has_team_names && a->members_n == 1 &&
-		json_equal(json_get(s->roster_row, "group"), json_get(submitter, "group"));
+	const char *graded_in = team_of_row(t, submitter);
+	return t->course && t->lab[a->lab].assignment->teams == TEAMS_YES &&
+		(!graded_in || strcmp(graded_in, s->team) == 0);
 }
 
-static void join_teams(struct semester *t, size_t lab, bool has_team_names)
+/* In a roster's group, a member gets the submitter's earlier attempts too, since one of them may count. */
+static void join_teams(struct semester *t, size_t lab)
 {
-	json_t *latest = semester_own(t, json_object()), *joining = semester_own(t, json_array());
+	json_t *latest = semester_own(t, json_object());
 	for (const struct student *student = t->student; student < t->student + t->students_n; student++) {
 		const struct student_lab *s = &student->lab[lab];
 		int64_t last = s->team && s->attempts_n ? s->attempt[s->attempts_n - 1] - t->attempt : -1;
@@ -224,24 +201,22 @@ static void join_teams(struct semester *t, size_t lab, bool has_team_names)
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct student_lab *s = &t->student[i].lab[lab];
 		int64_t at = s->team && !s->attempts_n ? json_get_int(latest, s->team, -1) : -1;
-		if (at >= 0 && shares_work(s, &t->attempt[at], has_team_names))
-			json_array_append_new(joining, json_integer((json_int_t)i));
-	}
-	for (size_t i = 0; i < json_array_size(joining); i++) {
-		size_t student = (size_t)json_integer_value(json_array_get(joining, i));
-		add_member(t, &t->attempt[json_get_int(latest, t->student[student].lab[lab].team, 0)], student);
+		for (struct attempt *a = t->attempt; a - t->attempt <= at; a++) {
+			bool is_own = is_in_lab(a, lab) && team_is_from_roster(s) && a->member[0] == t->attempt[at].member[0];
+			if ((is_own || a == &t->attempt[at]) && shares_work(t, s, a))
+				add_member(t, a, i);
+		}
 	}
 }
 
 void semester_teams_find(struct semester *t)
 {
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
-		bool has_team_names = has_group_submission(t, lab);
-		bool groups_are_teams = has_team_names || !groups_work_apart(t, lab);
+		bool groups_are_teams = !t->course || t->lab[lab].assignment->teams != TEAMS_NO;
 		name_teams(t, lab, groups_are_teams);
 		find_canvas_teams(t, lab);
 		link_group_copies(t, lab, groups_are_teams);
-		join_teams(t, lab, has_team_names);
+		join_teams(t, lab);
 	}
 }
 

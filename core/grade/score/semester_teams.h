@@ -5,8 +5,8 @@
  *
  *     Canvas      members share the IDs of their uploads, and the API tells who has which (roster.h)
  *     Moodle      the worksheet has groups only for a group assignment
- *     any other   a roster's groups may also be sections, or the teams of another assignment. They count as teams if a
- *                 submission is named after one, or if no group has handed in different work
+ *     any other   a roster's groups may also be sections, or the teams of another assignment. The course says which
+ *                 (`teams:`). Until it does, they are taken for teams, but no member gets another's work
  *
  * A member without a copy becomes a member of the attempt. Copies remain attempts of their own, because the platform
  * takes a score and a report for each, and are linked by `next_copy`. */
@@ -19,6 +19,8 @@
 void semester_teams_find(struct semester *);
 /* Equal for the rows of a roster that have the same group; NULL without a group. */
 const char *team_of_row(struct semester *, const json_t *row);
+/* The student's team is a group of a roster, which no platform calls a team. */
+bool team_is_from_roster(const struct student_lab *);
 /* The student's team has this name in Canvas or the lab's roster, apart from case, spaces and hyphens. */
 bool team_has_name(struct semester *, const struct student_lab *, const char *name);
 /* The positions of the members of the lab's team of that name, first those with work; owned. NULL if there is none. */

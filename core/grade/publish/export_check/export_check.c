@@ -10,12 +10,11 @@
 #include "pending_entries.h"
 #include "score_tables.h"
 #include "semester_attempts.h"
-#include "semester_scores.h"
+#include "student_doubts.h"
 
 #define HELD_BACK "Held back"
 #define LEFT_OUT "Left out"
 #define NO_CODE "needs-repair" /* stands for a problem that cannot be confirmed */
-#define UNKNOWN_BUILD "an earlier release, which did not record its build"
 
 struct checker {
 	struct export_check *check;
@@ -39,11 +38,6 @@ void export_check_add_finding(struct export_check *check, struct arena *a, struc
 	check->finding[check->n++] = f;
 }
 
-static void add_finding(struct checker *c, const struct export_finding *f)
-{
-	export_check_add_finding(c->check, c->arena, *f);
-}
-
 static void add_repair(struct checker *c, struct export_finding *f, const char *purpose, const char *arguments)
 {
 	file_list_add(c->arena, &f->repairs,
@@ -60,13 +54,6 @@ static const char *labs_option(const struct checker *c)
 			separator = ",";
 		}
 	return option;
-}
-
-static void add_confirmation(struct checker *c, struct export_finding *f, const char *purpose, const char *code)
-{
-	const char *url = c->check->push_url;
-	add_repair(c, f, purpose, arena_printf(c->arena, "%s%s%s --confirm %s", labs_option(c), url ? " --push " : "",
-		url ? url : "", code));
 }
 
 static bool is_confirmed(struct checker *c, struct hold hold)
@@ -97,13 +84,6 @@ static void withhold(struct checker *c, const struct student_result *row, const 
 	}
 }
 
-static void hold_row(struct checker *c, struct export_finding *f, struct student_result *row, size_t lab,
-	const char *code, const char *reason)
-{
-	withhold(c, row, NULL, LAB_BIT(lab), code, reason);
-	file_list_add(c->arena, &f->students, class_row_name(c->term, row, lab));
-}
-
 static bool is_exempt(const struct student_result *row, size_t lab)
 {
 	return row->exempt & LAB_BIT(lab);
@@ -116,15 +96,9 @@ static bool gets_total(const struct checker *c, const struct student_result *row
 		(json_get(identity_person(row->identity, 0), "moodle_id") && !c->spans_worksheets);
 }
 
-/* The attempt whose tests give the score; NULL if there is none, or the instructor has set the score. */
-static const struct attempt *tested_attempt(const struct student_lab *s)
-{
-	return s->scored && s->counted && !s->counted->stale && !adjustment_of(s, "score") ? s->counted : NULL;
-}
-
 /* --- work that is known, but not in the gradebook --- */
 
-static struct student_result *row_of(const struct class_results *r, size_t student)
+static const struct student_result *row_of(const struct class_results *r, size_t student)
 {
 	return student == PERSON_NONE ? NULL : r->row_of[student];
 }
@@ -159,7 +133,7 @@ static void hold_submitters(struct checker *c, struct export_finding *f, const s
 {
 	size_t *submitters, n = find_submitters(c, entry, lab, &submitters);
 	for (size_t i = 0; i < n; i++) {
-		struct student_result *row = row_of(c->results, submitters[i]);
+		const struct student_result *row = row_of(c->results, submitters[i]);
 		if (!row)
 			continue;
 		for (size_t k = 0; k < row->members_n && !row->held; k++)
@@ -205,7 +179,7 @@ static void check_pending_group(struct checker *c, const struct pending_entry *g
 		return;
 	c->check->has_pending_work |= exported;
 	describe_pending(c, &f, group);
-	add_finding(c, &f);
+	export_check_add_finding(c->check, c->arena, f);
 }
 
 static void check_pending(struct checker *c)
@@ -220,94 +194,13 @@ static void check_pending(struct checker *c)
 	}
 }
 
-/* --- different builds --- */
-
-static const char *build_of(const struct attempt *a)
-{
-	return json_get_string(a->entry, "build", UNKNOWN_BUILD);
-}
-
-/* The build that the others are compared with: this one if it has graded anything, or else that of the last attempt. */
-static const char *standard_build(const struct semester *t, size_t lab)
-{
-	const struct attempt *last = NULL;
-	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
-		const struct attempt *a = tested_attempt(&s->lab[lab]);
-		if (a && strcmp(build_of(a), gradebook_build()) == 0)
-			return build_of(a);
-		if (a && (!last || a > last))
-			last = a;
-	}
-	return last ? build_of(last) : "";
-}
-
-/* The key of the doubt about a score's build; NULL if there is none. */
-static const char *build_doubt(struct semester *t, const struct student_lab *s, const char *standard)
-{
-	const struct attempt *a = tested_attempt(s);
-	if (!a || strcmp(build_of(a), standard) == 0)
-		return NULL;
-	return arena_printf(&t->arena, "%s build %s %s", t->lab[a->lab].name, attempt_id(a), build_of(a));
-}
-
-int export_check_mixes_builds(struct semester *t, size_t lab, struct err *e)
-{
-	const json_t *confirmed = semester_own(t, ledger_facts(&t->ledger, FACT_CONFIRMED, e));
-	const char *standard = standard_build(t, lab);
-	for (size_t i = 0; confirmed && i < t->students_n; i++) {
-		const char *key = build_doubt(t, &t->student[i].lab[lab], standard);
-		if (key && !json_get(confirmed, key))
-			return 1;
-	}
-	return confirmed ? 0 : -1;
-}
-
-static void check_builds(struct checker *c, size_t lab)
-{
-	struct class_results *r = c->results;
-	struct export_finding f = { .effect = HELD_BACK, .fails = true };
-	const char *standard = standard_build(c->term, lab), *name = c->term->lab[lab].name, *other = NULL;
-	for (struct student_result *row = r->student; row < r->student + r->n; row++) {
-		const char *key = build_doubt(c->term, &row->student->lab[lab], standard);
-		if (!key || is_exempt(row, lab) || is_confirmed(c, (struct hold){ "other-build", key, row, CONFIRM_ALL, NULL }))
-			continue;
-		const char *build = build_of(row->student->lab[lab].counted);
-		other = !other || strcmp(other, build) == 0 ? build : "other builds";
-		hold_row(c, &f, row, lab, "other-build", "a different build of dlab graded the rest of the class");
-	}
-	if (!other)
-		return;
-	f.problem = arena_printf(c->arena, "%s: different builds may give the same code different scores. The rest of the "
-		"class was graded by %s, but these by %s", name, standard, other);
-	add_repair(c, &f, "To regrade them, pass their download again", arena_printf(c->arena, "DOWNLOAD --labs %s", name));
-	add_confirmation(c, &f, "To keep their scores", "other-build");
-	add_finding(c, &f);
-}
-
-/* --- downloads of unchanged starters --- */
-
-static bool is_starter(const json_t *entry)
-{
-	const json_t *notes = json_get(entry, "notes");
-	for (size_t i = 0; i < json_array_size(notes); i++)
-		if (json_get_int(json_array_get(notes, i), "kind", 0) & NOTE_STARTER)
-			return true;
-	return false;
-}
-
-static const char *run_of(const json_t *entry)
-{
-	return json_get_string(entry, "run", "");
-}
-
-static void count_run(json_t *counts, const json_t *entry)
-{
-	json_object_set_new(counts, run_of(entry), json_integer(json_get_int(counts, run_of(entry), 0) + 1));
-}
+/* --- tables of rules --- */
 
 /* `ids` has runs as keys. */
 static void add_undo_repairs(struct checker *c, struct export_finding *f, const json_t *ids)
 {
+	if (!json_object_size(ids))
+		return;
 	const json_t *runs = semester_own(c->term, grade_runs(&c->term->ledger, c->error)), *run;
 	c->failed |= !runs;
 	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
@@ -315,113 +208,6 @@ static void add_undo_repairs(struct checker *c, struct export_finding *f, const 
 			add_repair(c, f, f->repairs.n ? "and then" : "If it was the wrong download",
 				arena_printf(c->arena, "--undo %lld", (long long)json_get_int(run, "number", 0)));
 }
-
-/* A few students never begin. But if most of a download is unchanged, it is probably that of another assignment. */
-static void check_starters(struct checker *c, size_t lab)
-{
-	struct semester *t = c->term;
-	struct export_finding f = { .effect = HELD_BACK, .fails = true };
-	json_t *sizes = semester_own(t, json_object()), *starters = semester_own(t, json_object());
-	json_t *runs = semester_own(t, json_object()), *entry;
-	const char *name = t->lab[lab].name;
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
-		if (strcmp(json_get_string(entry, "lab", ""), name) == 0) {
-			count_run(sizes, entry);
-			if (is_starter(entry))
-				count_run(starters, entry);
-		}
-	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
-		const struct attempt *a = tested_attempt(&row->student->lab[lab]);
-		const char *run = a && is_starter(a->entry) ? run_of(json_array_get(a->entries, 0)) : "";
-		int64_t n = json_get_int(starters, run, 0);
-		if (!a || is_exempt(row, lab) || n < 2 || 2 * n <= json_get_int(sizes, run, 0))
-			continue;
-		const char *key = arena_printf(c->arena, "%s starter %s", name, attempt_id(a));
-		if (is_confirmed(c, (struct hold){ "starters", key, row, a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL, NULL }))
-			continue;
-		hold_row(c, &f, row, lab, "starters", "their download has mostly unchanged starters");
-		for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
-			count_run(runs, entry);
-	}
-	if (!f.students.n)
-		return;
-	f.problem = arena_printf(c->arena, "%s: most submissions in the download are the unchanged starter", name);
-	add_undo_repairs(c, &f, runs);
-	add_confirmation(c, &f, "To keep their scores", "starters");
-	add_finding(c, &f);
-}
-
-/* --- students whom the export leaves out --- */
-
-static void check_duplicates(struct checker *c, size_t lab)
-{
-	const char *name = c->term->lab[lab].name;
-	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
-		const struct student_lab *s = &row->student->lab[lab];
-		const struct attempt *rival = s->scored ? semester_rival_attempt(s) : NULL;
-		struct export_finding f = { .effect = LEFT_OUT, .fails = true };
-		if (!rival || is_exempt(row, lab))
-			continue;
-		f.problem = arena_printf(c->arena, "%s: \"%s\" and \"%s\" belong to the same student", name, rival->who,
-			s->counted->who);
-		file_list_add(c->arena, &f.students, semester_student_label(c->term, row->student));
-		withhold(c, row, NULL, LAB_BIT(lab), NULL, "the student has two submissions in one download");
-		add_repair(c, &f, "Grade the right one alone", arena_printf(c->arena, "SUBMISSION --labs %s", name));
-		add_repair(c, &f, "Or choose an attempt", arena_printf(c->arena, "--labs %s --adjust FILE", name));
-		add_finding(c, &f);
-	}
-}
-
-static bool has_stale_results(const struct student_lab *s)
-{
-	return s->counted && s->counted->stale;
-}
-
-/* Work that the current run could not grade is listed with its reason (fails_run). Work that an earlier run could not
- * grade has failed that run. */
-static void check_ungraded(struct checker *c, size_t lab, bool stale)
-{
-	struct export_finding f = { .effect = LEFT_OUT, .fails = stale };
-	const char *name = c->term->lab[lab].name;
-	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
-		const struct student_lab *s = &row->student->lab[lab];
-		if (s->problem && !is_exempt(row, lab) && has_stale_results(s) == stale && (stale || !row->fails_run))
-			file_list_add(c->arena, &f.students, class_row_name(c->term, row, lab));
-	}
-	if (!f.students.n)
-		return;
-	f.problem = arena_printf(c->arena, "%s: %s", name, stale ?
-		"the tests have changed since some work was graded, or one of them had no reliable verdict" :
-		"some work of an earlier run is not graded; index.html has the reasons");
-	add_repair(c, &f, "To grade it, pass its download again", arena_printf(c->arena, "DOWNLOAD --labs %s", name));
-	add_repair(c, &f, "To set the scores yourself", arena_printf(c->arena, "--labs %s --adjust FILE", name));
-	add_finding(c, &f);
-}
-
-/* A total needs all of its labs. */
-static void check_missing_work(struct checker *c, size_t lab)
-{
-	struct class_results *r = c->results;
-	struct export_finding f = { .effect = LEFT_OUT, .fails = true };
-	const char *name = c->term->lab[lab].name;
-	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
-		const struct student_lab *s = &row->student->lab[lab];
-		if (!s->scored || row->incomplete || row->exempt || row->assigned_n >= r->assigned_n || !gets_total(c, row))
-			continue;
-		const char *key = arena_printf(c->arena, "%s omitted %s", name, s->counted ? attempt_id(s->counted) : "");
-		if (!is_confirmed(c, (struct hold){ "missing-work", key, row, CONFIRM_ALL, NULL }))
-			file_list_add(c->arena, &f.students, class_row_name(c->term, row, lab));
-	}
-	if (!f.students.n)
-		return;
-	f.problem = arena_printf(c->arena, "%s: some students have a score for it, but no work for another exported lab",
-		name);
-	add_repair(c, &f, "To export it alone", arena_printf(c->arena, "--labs %s", name));
-	add_confirmation(c, &f, "To leave them out", "missing-work");
-	add_finding(c, &f);
-}
-
-/* --- tables of rules --- */
 
 static struct export_finding new_finding(bool is_expected)
 {
@@ -442,12 +228,15 @@ static void add_with_advice(struct checker *c, struct export_finding *f, const s
 	if (!f->students.n)
 		return;
 	if (advice->arguments)
-		add_repair(c, f, advice->repair, arena_printf(c->arena, "%s %s", advice->arguments, labs));
+		add_repair(c, f, advice->repair, arena_printf(c->arena, "%s%s%s", advice->arguments,
+			*advice->arguments ? " " : "", labs));
 	else if (advice->repair)
 		file_list_add(c->arena, &f->repairs, advice->repair);
+	const char *url = c->check->push_url;
 	if (advice->confirm)
-		add_confirmation(c, f, advice->confirm, advice->code);
-	add_finding(c, f);
+		add_repair(c, f, advice->confirm, arena_printf(c->arena, "%s%s%s --confirm %s", labs_option(c),
+			url ? " --push " : "", url ? url : "", advice->code));
+	export_check_add_finding(c->check, c->arena, *f);
 }
 
 /* The other rules skip a student who needs no score, and one without a score to export. */
@@ -464,68 +253,33 @@ static const char *member_name(struct checker *c, const struct student_result *r
 	return class_row_exported_name(c->term, row);
 }
 
-/* --- what people have entered (decisions.h, disputes.c) --- */
-
-struct entry_doubt {
-	struct checker *checker;
-	struct export_finding finding;
-	const char *code, *problem;
-	size_t lab, student;
-};
-
-/* The confirmation lasts as long as `facts`, whichever attempt counts. */
-static void doubt_entry(struct entry_doubt *d, const char *facts, const char *detail)
+static void check_student_rule(struct checker *c, struct student_case s)
 {
-	struct checker *c = d->checker;
-	struct student_result *row = row_of(c->results, d->student);
-	const char *key = arena_printf(c->arena, "%s %s %s", c->term->lab[d->lab].name, d->code,
-		ledger_hash(c->arena, facts));
-	bool needs_score = row && !is_exempt(row, d->lab) && !c->term->student[d->student].lab[d->lab].excuse;
-	if (!needs_score || is_confirmed(c, (struct hold){ d->code, key, row, CONFIRM_ALL, NULL }))
-		return;
-	withhold(c, row, NULL, LAB_BIT(d->lab), d->code, d->problem);
-	d->finding.problem = arena_printf(c->arena, "%s: %s", c->term->lab[d->lab].name, d->problem);
-	add_student(c, &d->finding, class_row_name(c->term, row, d->lab), detail);
-}
-
-static void doubt_rewording(void *doubt, const char *old, const char *new)
-{
-	struct entry_doubt *d = doubt;
-	struct arena *a = d->checker->arena;
-	doubt_entry(d, arena_printf(a, "%s\n%s", old, new), arena_printf(a, "\"%s\" in place of \"%s\"", new, old));
-}
-
-static void check_rewordings(struct checker *c, size_t lab)
-{
-	const struct doubt_advice advice = { "If it replaces the old one, pass a row with the old reason and the points "
-		"\"withdrawn\"", "--adjust FILE", "To count both", .code = "new-reason" };
-	struct entry_doubt d = { c, new_finding(false), advice.code,
-		"an adjustment has a new reason, and could be a correction or a second adjustment", .lab = lab };
-	for (; d.student < c->term->students_n; d.student++)
-		decisions_each_rewording(c->term, &c->term->student[d.student].lab[lab], doubt_rewording, &d);
-	add_with_advice(c, &d.finding, &advice, arena_printf(c->arena, "--labs %s", c->term->lab[lab].name));
-}
-
-static void check_disputes(struct checker *c, size_t lab)
-{
-	struct semester *t = c->term;
-	const struct doubt_advice advice = { "Enter the right points in a new file, or the right time with --times",
-		"--adjust FILE", "To keep these scores", .code = MERGE_CONFLICT };
-	struct entry_doubt d = { c, new_finding(false), advice.code,
-		"merged folders disagree about some scores", .lab = lab };
-	json_t *disputes = semester_own(t, ledger_facts(&t->ledger, FACT_DISPUTE, c->error)), *dispute;
-	const char *key;
-	c->failed |= !disputes;
-	json_object_foreach(disputes, key, dispute) {
-		const struct student_lab *s = semester_find_work(t, dispute);
-		json_t *state = json_get(dispute, "state");
-		if (!s || strcmp(json_text(dispute, "lab"), t->lab[lab].name) != 0 || !dispute_is_open(t, s, state))
-			continue;
-		d.student = person_index_find(&t->index, json_get(dispute, "person"));
-		doubt_entry(&d, ledger_json_text(c->arena, state),
-			arena_printf(c->arena, "in the other folder %s", json_text(dispute, "reason")));
-	}
-	add_with_advice(c, &d.finding, &advice, arena_printf(c->arena, "--labs %s", t->lab[lab].name));
+	const struct student_rule *rule = s.rule;
+	const char *lab = c->term->lab[s.lab].name, *code = rule->advice.code, *key;
+	struct export_finding f = { .effect = rule->has_no_score ? LEFT_OUT : HELD_BACK,
+		.fails = !rule->advice.is_expected };
+	json_t *detail, *runs = semester_own(c->term, json_object());
+	for (s.row = c->results->student; s.row < c->results->student + c->results->n; s.row++)
+		for (size_t i = 0; i < s.row->members_n && !is_exempt(s.row, s.lab); i++) {
+			s.student = &c->term->student[s.row->member[i]];
+			s.in = &s.student->lab[s.lab];
+			s.gets_total = gets_total(c, s.row);
+			s.needed = CONFIRM_ALL;
+			json_object_clear(s.found);
+			rule->find(&s);
+			json_object_foreach(s.in->excuse ? NULL : s.found, key, detail) {
+				if (code && is_confirmed(c, (struct hold){ code, key, s.row, s.needed, NULL }))
+					continue;
+				if (!rule->has_no_score)
+					withhold(c, s.row, NULL, LAB_BIT(s.lab), code, rule->problem);
+				add_student(c, &f, class_row_name(c->term, s.row, s.lab), json_string_value(detail));
+				json_object_update(runs, s.runs);
+			}
+		}
+	f.problem = arena_printf(c->arena, "%s: %s", lab, s.problem ? s.problem : rule->problem);
+	add_undo_repairs(c, &f, runs);
+	add_with_advice(c, &f, &rule->advice, arena_printf(c->arena, "--labs %s", lab));
 }
 
 /* --- what the gradebook lacks --- */
@@ -775,16 +529,13 @@ static void find_exempt_rows(struct checker *c)
 
 static void check_lab(struct checker *c, size_t lab)
 {
-	if (!c->term->untested) {
-		check_builds(c, lab);
-		check_starters(c, lab);
-	}
-	check_rewordings(c, lab);
-	check_disputes(c, lab);
-	check_duplicates(c, lab);
-	check_ungraded(c, lab, true);
-	check_ungraded(c, lab, false);
-	check_missing_work(c, lab);
+	struct semester *t = c->term;
+	struct student_case s = { .results = c->results, .term = t, .lab = lab, .build = standard_build(t, lab),
+		.disputes = semester_own(t, ledger_facts(&t->ledger, FACT_DISPUTE, c->error)),
+		.found = semester_own(t, json_object()) };
+	c->failed |= !s.disputes;
+	for (s.rule = student_rules; s.rule->find; s.rule++)
+		check_student_rule(c, s);
 }
 
 /* No score is held back silently. */

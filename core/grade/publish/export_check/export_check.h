@@ -3,8 +3,8 @@
  * It finds the scores that may be wrong, and holds them back from the platform (student_recipient). It also finds the
  * students whom the export leaves out. It looks at the ledger and not at the current run, so a finding comes back in
  * every run until the instructor repairs or confirms it (confirmations.c).
- * Most reasons are rows of score_doubts.c. A run that reads Canvas also compares the scores with what Canvas knows
- * (push_doubts.c), and stores those doubts for the runs that do not. */
+ * Most reasons are rows of student_doubts.c and score_doubts.c. A run that reads Canvas also compares the scores with
+ * what Canvas knows (push_doubts.c), and stores those doubts for the runs that do not. */
 #ifndef DLAB_EXPORT_CHECK_H
 #define DLAB_EXPORT_CHECK_H
 

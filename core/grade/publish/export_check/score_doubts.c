@@ -338,16 +338,27 @@ static bool students_copy(const struct score_case *c, struct doubt *d)
 	return c->term->course && c->term->course->audience == COURSE_FOR_STUDENTS;
 }
 
-/* Until the marking of an item begins, the class gets the points of its tests. */
+/* A confirmation that was given before the marking of an item began ends with its first mark. */
 static bool missing_mark(const struct score_case *c, struct doubt *d)
 {
 	const struct assignment *a = lab_of(c)->assignment;
-	d->problem = "some students lack points that you have entered for others";
-	for (size_t k = 0; a && k < a->manual_n; k++)
-		for (size_t i = 0; !d->detail && !adjustment_of(c->in, a->manual[k].name) && i < c->term->students_n; i++)
-			if (adjustment_of(&c->term->student[i].lab[c->lab], a->manual[k].name))
-				d->facts[0] = d->detail = a->manual[k].name;
-	return d->detail && !c->in->excuse;
+	bool has_work = c->in->counted;
+	d->problem = "some manually graded points have not been entered";
+	for (size_t k = 0; a && k < a->manual_n; k++) {
+		const char *item = a->manual[k].name;
+		bool has_begun = false;
+		if (adjustment_of(c->in, item)) {
+			has_work = true;
+			continue;
+		}
+		d->facts[0] = d->detail = d->detail ? format(c, "%s, %s", d->detail, item) : item;
+		for (size_t i = 0; !has_begun && i < c->term->students_n; i++)
+			has_begun = adjustment_of(&c->term->student[i].lab[c->lab], item);
+		if (!has_begun)
+			d->facts[1] = format(c, "%s %s", d->facts[1] ? d->facts[1] : "", item);
+	}
+	return d->detail && has_work && !c->in->excuse && !adjustment_of(c->in, "score") &&
+		c->term->course->audience == COURSE_ORIGINAL;
 }
 
 /* Says how to make the exported labs worth `total` points together. */
@@ -528,7 +539,7 @@ const struct score_rule score_rules[] = {
 	{ lost_teammate, RULE_LATENESS, { DOWNLOAD_AGAIN, KEEP, .code = "lost-teammate" } },
 	{ unknown_slip_days, RULE_WORK, { "Grade that assignment here, or add its folder", "--merge FOLDER", KEEP,
 	  .code = "unknown-slip-days" } },
-	{ missing_mark, RULE_WORK, { "Enter them", "--adjust FILE", "To count them as 0", .code = "missing-points" } },
+	{ missing_mark, RULE_SCORE, { "Enter them", "--adjust FILE", "To count them as 0", .code = "missing-points" } },
 	{ other_maximum, RULE_SCORE, { "After a change in Moodle, pass the new worksheet", "--roster WORKSHEET",
 	  "To export the scores unscaled", .code = "other-maximum" } },
 	{ unmatched_in_canvas, RULE_WORK, { "Export that gradebook again", "--roster FILE", KEEP,

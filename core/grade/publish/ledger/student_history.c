@@ -75,12 +75,8 @@ static int add_lab(struct semester *t, const struct student *student, size_t lab
 	for (size_t i = 0; i < s->attempts_n; i++)
 		if (add_attempt(t, student, s->attempt[i], lines, e) != 0)
 			return -1;
-	json_object_foreach(s->adjustments, item, rows) {
-		struct buf text = BUF_EMPTY;
-		adjustment_print(&text, item, rows);
-		add_line(lines, "  By the instructor: %s", buf_cstr(&text));
-		buf_done(&text);
-	}
+	json_object_foreach(s->adjustments, item, rows)
+		add_line(lines, "  By the instructor: %s", adjustment_text(t, item, rows));
 	return 0;
 }
 

@@ -1,0 +1,306 @@
+#include "student_doubts.h"
+
+#include "adjustments.h"
+#include "decisions.h"
+#include "grade_runs.h"
+#include "semester_attempts.h"
+#include "semester_scores.h"
+#include "semester_teams.h"
+
+#define UNKNOWN_BUILD "an earlier release, which did not record its build"
+
+#define format(c, ...) arena_printf(&(c)->term->arena, __VA_ARGS__)
+
+/* `detail` may be NULL. */
+static void note_key(struct student_case *c, const char *key, const char *detail)
+{
+	json_object_set_new_nocheck(c->found, key, detail ? json_string_nocheck(detail) : json_null());
+}
+
+/* A confirmation lasts as long as the `facts`, which are hashed because they can name a student. */
+static void note_facts(struct student_case *c, const char *facts, const char *detail)
+{
+	note_key(c, format(c, "%s %s %s", c->term->lab[c->lab].name, c->rule->advice.code,
+		ledger_hash(&c->term->arena, facts)), detail);
+}
+
+/* The same, for facts that other students may have too. */
+static void note(struct student_case *c, const char *facts, const char *detail)
+{
+	note_facts(c, format(c, "%s %s %s", student_id(c->student), facts, detail ? detail : ""), detail);
+}
+
+/* The attempt whose tests give the score; NULL if there is none, or the instructor has set the score. */
+static const struct attempt *tested_attempt(const struct student_lab *s)
+{
+	return s->scored && s->counted && !s->counted->stale && !adjustment_of(s, "score") ? s->counted : NULL;
+}
+
+/* --- different builds --- */
+
+static const char *build_of(const struct attempt *a)
+{
+	return json_get_string(a->entry, "build", UNKNOWN_BUILD);
+}
+
+const char *standard_build(const struct semester *t, size_t lab)
+{
+	const struct attempt *last = NULL;
+	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
+		const struct attempt *a = tested_attempt(&s->lab[lab]);
+		if (a && strcmp(build_of(a), gradebook_build()) == 0)
+			return build_of(a);
+		if (a && (!last || a > last))
+			last = a;
+	}
+	return last ? build_of(last) : "";
+}
+
+/* The key of the doubt about a score's build; NULL if there is none. */
+static const char *build_doubt(struct semester *t, const struct student_lab *s, const char *standard)
+{
+	const struct attempt *a = tested_attempt(s);
+	if (!a || strcmp(build_of(a), standard) == 0)
+		return NULL;
+	return arena_printf(&t->arena, "%s build %s %s", t->lab[a->lab].name, attempt_id(a), build_of(a));
+}
+
+int export_check_mixes_builds(struct semester *t, size_t lab, struct err *e)
+{
+	const json_t *confirmed = semester_own(t, ledger_facts(&t->ledger, FACT_CONFIRMED, e));
+	const char *standard = standard_build(t, lab);
+	for (size_t i = 0; confirmed && i < t->students_n; i++) {
+		const char *key = build_doubt(t, &t->student[i].lab[lab], standard);
+		if (key && !json_get(confirmed, key))
+			return 1;
+	}
+	return confirmed ? 0 : -1;
+}
+
+static void other_build(struct student_case *c)
+{
+	const char *key = c->term->untested ? NULL : build_doubt(c->term, c->in, c->build);
+	if (!key)
+		return;
+	const char *build = build_of(c->in->counted);
+	c->problem = format(c, "different builds may give the same code different scores. The rest of the class was graded "
+		"by %s, but these by %s", c->build, !c->problem || strstr(c->problem, build) ? build : "other builds");
+	note_key(c, key, NULL);
+}
+
+/* --- downloads of unchanged starters --- */
+
+static bool is_starter(const json_t *entry)
+{
+	const json_t *notes = json_get(entry, "notes");
+	for (size_t i = 0; i < json_array_size(notes); i++)
+		if (json_get_int(json_array_get(notes, i), "kind", 0) & NOTE_STARTER)
+			return true;
+	return false;
+}
+
+/* A few students never begin. But if most of a download is unchanged, it is probably that of another assignment. */
+static void starters(struct student_case *c)
+{
+	const struct attempt *a = tested_attempt(c->in);
+	const json_t *entry;
+	size_t all = 0, unchanged = 0;
+	if (!a || c->term->untested || !is_starter(a->entry))
+		return;
+	for (size_t i = 0; (entry = json_array_get(c->term->entries, i)); i++)
+		if (json_equal(json_get(entry, "lab"), json_get(a->entry, "lab")) &&
+		    json_equal(json_get(entry, "run"), json_get(json_array_get(a->entries, 0), "run"))) {
+			all++;
+			unchanged += is_starter(entry);
+		}
+	if (unchanged < 2 || 2 * unchanged <= all)
+		return;
+	note_key(c, format(c, "%s starter %s", c->term->lab[c->lab].name, attempt_id(a)), NULL);
+	c->needed = a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL;
+	c->runs = semester_own(c->term, json_object());
+	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
+		json_object_set_new(c->runs, json_text(entry, "run"), json_true());
+}
+
+/* --- work without one score --- */
+
+static void two_submissions(struct student_case *c)
+{
+	const struct attempt *rival = c->in->scored ? semester_rival_attempt(c->in) : NULL;
+	if (rival)
+		note_key(c, "", format(c, "\"%s\" and \"%s\"", rival->who, c->in->counted->who));
+}
+
+/* Work with a problem has a counted attempt only if its results are stale. */
+static void stale_results(struct student_case *c)
+{
+	if (c->in->problem && c->in->counted)
+		note_key(c, "", NULL);
+}
+
+/* Work that the current run could not grade is listed with its reason (fails_run). Work that an earlier run could not
+ * grade has failed that run. */
+static void ungraded_work(struct student_case *c)
+{
+	if (c->in->problem && !c->in->counted && !c->row->fails_run)
+		note_key(c, "", NULL);
+}
+
+/* A total needs all of its labs. */
+static void incomplete_total(struct student_case *c)
+{
+	if (c->gets_total && c->in->scored && !c->row->incomplete && !c->row->exempt &&
+	    c->row->assigned_n < c->results->assigned_n)
+		note_key(c, format(c, "%s omitted %s", c->term->lab[c->lab].name,
+			c->in->counted ? attempt_id(c->in->counted) : ""), NULL);
+}
+
+/* --- the groups of a roster --- */
+
+/* Work that already has several owners, or equal copies in a declared team, leaves nothing open. */
+static void check_group(struct student_case *c, int teams)
+{
+	const struct attempt *a = tested_attempt(c->in);
+	if (!a || !c->term->course || (int)c->term->lab[c->lab].assignment->teams != teams || !team_is_from_roster(c->in))
+		return;
+	for (const struct student *s = c->term->student; s < c->term->student + c->term->students_n; s++) {
+		const struct student_lab *other = &s->lab[c->lab];
+		if (other == c->in || !other->team || strcmp(other->team, c->in->team) != 0)
+			continue;
+		bool differs = other->counted && other->counted != a && !a->next_copy &&
+			other->counted->earned * late_share(other->late) != a->earned * late_share(c->in->late);
+		if (teams == TEAMS_YES ? differs : a->members_n == 1)
+			note(c, teams == TEAMS_YES ? attempt_id(a) : "", NULL);
+	}
+}
+
+static void undeclared_teams(struct student_case *c)
+{
+	check_group(c, TEAMS_UNDECLARED);
+}
+
+static void split_team(struct student_case *c)
+{
+	check_group(c, TEAMS_YES);
+}
+
+/* --- what people have entered (decisions.h) --- */
+
+static void note_rewording(void *ctx, const char *old, const char *new)
+{
+	struct student_case *c = ctx;
+	note_facts(c, format(c, "%s\n%s", old, new), format(c, "\"%s\" in place of \"%s\"", new, old));
+}
+
+static void rewordings(struct student_case *c)
+{
+	decisions_each_rewording(c->term, c->in, note_rewording, c);
+}
+
+static void disputes(struct student_case *c)
+{
+	const char *key;
+	json_t *dispute;
+	json_object_foreach(c->disputes, key, dispute) {
+		json_t *state = json_get(dispute, "state");
+		if (strcmp(json_text(dispute, "lab"), c->term->lab[c->lab].name) == 0 &&
+		    semester_find_work(c->term, dispute) == c->in && dispute_is_open(c->term, c->in, state))
+			note_facts(c, ledger_json_text(&c->term->arena, state),
+				format(c, "otherwise %s", json_text(dispute, "reason")));
+	}
+}
+
+/* The decision that sets the whole score; or NULL. It settles what was known when it was entered, and nothing later. */
+static const json_t *set_score(const struct student_case *c)
+{
+	return adjustment_of(c->in, "score") ? json_get(c->in->decisions, "score") : NULL;
+}
+
+static void note_after_score(struct student_case *c, const char *facts, const char *event)
+{
+	note(c, facts, format(c, "%s, and then %s", decision_text(c->term, set_score(c)), event));
+}
+
+static void entry_after_score(struct student_case *c)
+{
+	const char *subject;
+	json_t *decision;
+	json_object_foreach(set_score(c) ? c->in->decisions : NULL, subject, decision)
+		if (entry_follows(json_get(decision, "entry"), set_score(c)) && !word_in(subject, "excused left"))
+			note_after_score(c, subject, decision_text(c->term, decision));
+}
+
+static void work_after_score(struct student_case *c)
+{
+	if (!set_score(c) || !c->in->attempts_n)
+		return;
+	const struct attempt *a = c->in->counted ? attempt_first_as_good(c->in) : c->in->attempt[c->in->attempts_n - 1];
+	if (entry_follows(json_array_get(a->entries, 0), set_score(c)))
+		note_after_score(c, attempt_id(a), "new work");
+}
+
+static double maximum(const struct student_case *c)
+{
+	return grade_round(adjustments_points_possible(&c->term->lab[c->lab]));
+}
+
+static void points_after_score(struct student_case *c)
+{
+	const json_t *of = json_get(json_get(set_score(c), "entry"), "of");
+	if (of && c->in->points > 0 && grade_round(json_number_value(of)) != maximum(c))
+		note_after_score(c, "", format(c, "a maximum of %g in place of %g", maximum(c), json_number_value(of)));
+}
+
+/* "9 points, regraded to 9" would add 9. Rows that earlier releases accepted, which have no `of`, stay accepted. */
+static void above_maximum(struct student_case *c)
+{
+	const char *subject;
+	json_t *decision;
+	json_object_foreach(grade_round(c->in->points) > maximum(c) ? c->in->decisions : NULL, subject, decision)
+		if (json_get(json_get(decision, "entry"), "of") && word_in(json_text(decision, "item"), "adjustment score") &&
+		    json_number_value(json_get(decision_row(decision), "points")) > 0)
+			note(c, "", decision_text(c->term, decision));
+}
+
+#define ADJUST "--adjust FILE"
+#define KEEP "To keep these scores"
+#define SET_AGAIN "Withdraw the `score` row, or give it new points", ADJUST, KEEP
+#define GRADE_AGAIN "Set the scores with --adjust, or pass the download again", "DOWNLOAD"
+
+const struct student_rule student_rules[] = {
+	{ other_build, "a different build of dlab graded the rest of the class",
+	  { "To regrade them, pass their download again", "DOWNLOAD", "To keep their scores",
+	  .code = "other-build" }, false },
+	{ starters, "most submissions in the download are the unchanged starter",
+	  { .confirm = "To keep their scores", .code = "starters" }, false },
+	{ undeclared_teams, "the roster has groups, but the course does not say whether they are teams",
+	  { "In course.txt, write `teams: yes` or `teams: no` below the assignment.", .confirm = KEEP,
+	  .code = "unknown-group" }, false },
+	{ split_team, "the members of a team have handed in different work, which earns different scores",
+	  { "Name the work that counts after the team, and grade it", "SUBMISSION", KEEP,
+	  .code = "other-submitter" }, false },
+	{ rewordings, "an adjustment has a new reason, and could be a correction or a second adjustment",
+	  { "If it replaces the old one, pass a row with the old reason and the points \"withdrawn\"", ADJUST,
+	  "To count both", .code = "new-reason" }, false },
+	{ disputes, "two files or merged folders disagree, and the later entry counts for now",
+	  { "Enter the right points in a new file, or the right time with --times", ADJUST,
+	  "If the later entry is right", .code = MERGE_CONFLICT }, false },
+	{ entry_after_score, "an entry has no effect, because an earlier row sets the whole score",
+	  { SET_AGAIN, .code = MERGE_CONFLICT }, false },
+	{ work_after_score, "work has arrived since the score was set by hand",
+	  { SET_AGAIN, .code = "later-attempt" }, false },
+	{ points_after_score, "the assignment's points have changed since the score was set by hand",
+	  { SET_AGAIN, .code = "other-maximum" }, false },
+	{ above_maximum, "an entry takes the score above the maximum",
+	  { "Points without an item are added. To set a score, withdraw the row and use the item `score`", ADJUST,
+	  "If it is extra credit", .code = "other-maximum" }, false },
+	{ two_submissions, "two submissions in one download belong to the same student",
+	  { "Choose an attempt with --adjust, or grade the right one alone", "SUBMISSION" }, false },
+	{ stale_results, "the tests have changed since some work was graded, or one of them had no reliable verdict",
+	  { GRADE_AGAIN }, true },
+	{ ungraded_work, "some work of an earlier run is not graded; index.html has the reasons",
+	  { GRADE_AGAIN, .is_expected = true }, true },
+	{ incomplete_total, "some students have a score for it, but no work for another exported lab",
+	  { "To export it alone", "", "To leave them out", .code = "missing-work" }, true },
+	{ 0 },
+};
