@@ -7,7 +7,7 @@ import shutil
 
 from class_fixtures import SBATCH
 from harness import main
-from term_fixtures import BROKEN, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export, recorded
+from term_fixtures import BROKEN, ECHO, GOOD, ON_TIME, POLICY, UNREADABLE, TermTest, course, export, recorded
 
 ONE, TWO = ("--course", "course", "--labs", "one"), ("--course", "course", "--labs", "two")
 COLUMNS = "student,assignment,item,points,reason\n"
@@ -64,8 +64,8 @@ class Identities(TermTest):
         self.use_past_due_dates()
         self.put({**course(), "first": {"Red": GOOD, "Blue": BROKEN}, "second": {"Red": BROKEN, "Blue": GOOD},
                   "1.csv": "Username,Group\na,Red\nb,Red\nc,Blue\nd,\n", "2.csv": "Username,Group\na,Red\nb,Blue\n"})
-        self.dlab("first", *ONE, "--roster", "1.csv")
-        self.dlab("second", *TWO, "--roster", "2.csv")
+        self.dlab("first", *ONE, "--roster", "1.csv", *ON_TIME)
+        self.dlab("second", *TWO, "--roster", "2.csv", *ON_TIME)
         self.assertIn("No score changed", self.dlab("first", *ONE, "--regrade", "c"))
         self.assertEqual(self.term("one"), {"a": "10", "b": "10", "c": "0", "d": "missing"})
         self.assertEqual(self.term("two"), {"a": "0", "b": "10", "c": "missing", "d": "missing"})
@@ -140,7 +140,8 @@ class MismatchedFiles(TermTest):
         late = head + "2027-03-19 09:05,Submitted for grading"
         self.put({**course(), "first/Pupil A_11_assignsubmission_file": BROKEN,
                   "late/Pupil B_12_assignsubmission_file": GOOD, "1.csv": head + "-,No submission\n",
-                  "2.csv": late + " - Extension granted until: 2027-03-20 23:59\n", "withdrawn.csv": late + "\n"})
+                  "2.csv": late + " - Extension granted until: 2027-03-20 23:59\n",
+                  "withdrawn.csv": late + " - 6 days 9 hours late\n"})
 
     def test_a_merged_old_worksheet_withdraws_no_extension(self):
         self.put_extension()

@@ -440,6 +440,11 @@ class ClassroomTerm(WholeTerm):
         return "identifier,github_username,group\n" + "".join(
             f"{address(user)},s{user},{self.group_cell(a, user)}\n" for user in USERS)
 
+    def download_options(self, a):
+        """The instructor makes the first download right after the deadline."""
+        is_first, a.was_downloaded = not hasattr(a, "was_downloaded"), True
+        return ["--confirm", "unknown-time"] * is_first
+
     def may_hold(self, a):
         return set() if "one download" in a.events else {a.latecomer}
 
