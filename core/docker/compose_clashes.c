@@ -14,7 +14,7 @@ static bool is_of_run(const json_t *thing)
 	return *owner && !owner_is_dead(owner);
 }
 
-static int check_container(struct docker *d, struct compose_project *p, const json_t *container, struct err *e)
+static int check_container(struct compose_project *p, const json_t *container, struct err *e)
 {
 	const char *name = container_name(container);
 	if (container_is_running(container) && container_is_service(container) && is_of_project(p, container))
@@ -24,7 +24,7 @@ static int check_container(struct docker *d, struct compose_project *p, const js
 	for (int i = 0; i < p->nodes; i++) {
 		struct compose_node *node = &p->node[i];
 		node->is_name_taken |= *name && strcmp(json_text(node->definition, "container_name"), name) == 0;
-		const char *data = may_write ? compose_contested_data(d, p, i, NULL, container) : NULL;
+		const char *data = may_write ? compose_contested_data(p, i, NULL, container) : NULL;
 		if (data)
 			return err_set(e, "the container %s writes to %s, and a second copy of %s could corrupt that data: %s, or "
 				"mount it with `:ro` if %s only reads it", name, data, node->service,
@@ -48,11 +48,10 @@ static const char *common_subnet(const json_t *network, const json_t *existing)
 }
 
 /* The run joins a network that `docker compose up` would use too. */
-static int check_network(struct docker *d, struct compose_project *p, const json_t *existing, struct err *e)
+static int check_network(struct compose_project *p, const json_t *existing, struct err *e)
 {
 	const char *key, *name = json_text(existing, "Name");
 	json_t *networks = json_get(p->config, "networks"), *network;
-	(void)d;
 	json_object_foreach(networks, key, network) {
 		const char *subnet = common_subnet(network, existing);
 		bool has_name = compose_network_is_named(p, key, network) && strcmp(json_text(network, "name"), name) == 0;
@@ -70,12 +69,12 @@ static int check_network(struct docker *d, struct compose_project *p, const json
 }
 
 static int check_each(struct docker *d, struct compose_project *p, const char *path,
-	int (*check)(struct docker *, struct compose_project *, const json_t *, struct err *), struct err *e)
+	int (*check)(struct compose_project *, const json_t *, struct err *), struct err *e)
 {
 	json_t *things = NULL;
 	int rc = docker_do(d, "GET", NULL, &things, e, "%s", path);
 	for (size_t i = 0; i < json_array_size(things) && rc == 0; i++)
-		rc = check(d, p, json_array_get(things, i), e);
+		rc = check(p, json_array_get(things, i), e);
 	json_decref(things);
 	return rc;
 }

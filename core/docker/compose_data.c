@@ -1,12 +1,10 @@
 #include "compose_project.h"
 
-#include <ftw.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "file_list.h"
 #include "files.h"
-
-enum { OPEN_FOLDERS = 16 };
 
 const char *container_name(const json_t *container)
 {
@@ -29,30 +27,16 @@ bool container_is_service(const json_t *container)
 	return strcmp(json_text(json_get(container, "Labels"), "com.docker.compose.oneoff"), "False") == 0;
 }
 
-static int stop_at_source(const char *path, const struct stat *st, int kind, struct FTW *place)
+/* A socket or a device holds no data. Unrelated containers often share a single file, such as /etc/localtime. */
+static bool may_hold_data(const char *path, bool is_known_copy)
 {
-	(void)st;
-	return kind == FTW_F && path_is_source(path + place->base);
-}
-
-/* An image declares where its server keeps data with VOLUME. Without that, a folder with source files is code. */
-static bool is_data_folder(struct docker *d, const struct compose_project *p, int node, const char *folder,
-	const char *target)
-{
-	json_t *about = NULL;
-	char *image = compose_image_of(p, &p->node[node]), *inside = xasprintf("%s/.", folder);
-	docker_do(d, "GET", NULL, &about, &(struct err){ "" }, "/images/%s/json", image);
-	bool is_declared = json_get(json_get(json_get(about, "Config"), "Volumes"), target) != NULL;
-	bool is_data = file_is_folder(folder) && (is_declared || nftw(inside, stop_at_source, OPEN_FOLDERS, FTW_PHYS) != 1);
-	json_decref(about);
-	free(inside);
-	free(image);
-	return is_data;
+	struct stat st;
+	return stat(path, &st) == 0 && (S_ISDIR(st.st_mode) || (is_known_copy && S_ISREG(st.st_mode)));
 }
 
 /* `volume` is one of the service's, and `mount` one of the other container's. */
-static const char *shared_data(struct docker *d, const struct compose_project *p, int node, const json_t *volume,
-	const json_t *mount)
+static const char *shared_data(const struct compose_project *p, const json_t *volume, const json_t *mount,
+	bool is_known_copy)
 {
 	const char *source = json_text(volume, "source"), *type = json_text(volume, "type");
 	if (!*source || json_is_true(json_get(volume, "read_only")) || !json_is_true(json_get(mount, "RW")))
@@ -61,10 +45,10 @@ static const char *shared_data(struct docker *d, const struct compose_project *p
 		const char *name = json_get_string(json_get(json_get(p->config, "volumes"), source), "name", source);
 		return strcmp(json_text(mount, "Name"), name) == 0 ? json_text(mount, "Name") : NULL;
 	}
-	char *folder = compose_unescape(source);
-	bool is_shared = strcmp(type, "bind") == 0 && path_same_file(folder, json_text(mount, "Source")) &&
-		is_data_folder(d, p, node, folder, json_text(volume, "target"));
-	free(folder);
+	char *path = compose_unescape(source);
+	bool is_shared = strcmp(type, "bind") == 0 && path_same_file(path, json_text(mount, "Source")) &&
+		may_hold_data(path, is_known_copy);
+	free(path);
 	return is_shared ? json_text(mount, "Source") : NULL;
 }
 
@@ -76,8 +60,7 @@ static bool is_copy(const struct compose_node *node, const json_t *own, const js
 	return own && strcmp(json_text(own, "Command"), json_text(other, "Command")) == 0;
 }
 
-const char *compose_contested_data(struct docker *d, const struct compose_project *p, int node, const json_t *own,
-	const json_t *other)
+const char *compose_contested_data(const struct compose_project *p, int node, const json_t *own, const json_t *other)
 {
 	const json_t *volumes = json_get(p->node[node].definition, "volumes"), *mounts = json_get(other, "Mounts");
 	bool is_known_copy = is_copy(&p->node[node], own, other);
@@ -85,7 +68,7 @@ const char *compose_contested_data(struct docker *d, const struct compose_projec
 		for (size_t k = 0; k < json_array_size(mounts); k++) {
 			const json_t *volume = json_array_get(volumes, i), *mount = json_array_get(mounts, k);
 			bool may_be_copy = !own && strcmp(json_text(volume, "target"), json_text(mount, "Destination")) == 0;
-			const char *data = is_known_copy || may_be_copy ? shared_data(d, p, node, volume, mount) : NULL;
+			const char *data = is_known_copy || may_be_copy ? shared_data(p, volume, mount, is_known_copy) : NULL;
 			if (data)
 				return data;
 		}

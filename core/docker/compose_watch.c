@@ -140,7 +140,7 @@ static const json_t *find_copy(struct compose_watch *w, const json_t *all, int n
 		bool may_write = container_is_running(other) || strcmp(json_text(other, "Id"), created) == 0;
 		if (!may_write || is_own(w, json_get(other, "Labels")))
 			continue;
-		const char *data = compose_contested_data(w->pods->docker, project, node, own, other);
+		const char *data = compose_contested_data(project, node, own, other);
 		if (!data)
 			continue;
 		const char *name = project->node[node].name;

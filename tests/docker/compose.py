@@ -350,6 +350,8 @@ def ctrl_c_kills_a_service_that_does_not_stop(where):
 
 
 def a_service_yields_to_its_copy(source):
+    Path("data").mkdir()
+    Path("data/main.py").touch()  # a folder of source code can hold data too
     write_project(db=saver("db", source), client={"depends_on": ["db"]}, volumes={"rows": {}})
     mount = f"{PROJECT}_rows:/data" if source == "rows" else f"{os.getcwd()}/data:/data"
     try:
@@ -372,25 +374,32 @@ def a_service_yields_to_its_copy(source):
         compose("down", "-v", "-t", "0")
 
 
-def only_data_cannot_be_shared():
-    for path in "data/rows", "code/app/main.py", "declared/seed.py":
+def only_writable_mounts_cannot_be_shared():
+    for path in "data/rows", "code/app/main.py", "file/settings":
         Path(path).parent.mkdir(parents=True)
         Path(path).touch()
     Path("link").symlink_to("data")
-    image = f"{PROJECT}-volume"
-    run("docker", "build", "-q", "-t", image, "-", typed=f"FROM {BASE}\nVOLUME /declared\n")
-    mounts = [f"--volume={os.getcwd()}/{name}:/{name}" for name in ("data", "code", "declared")]
+    mounts = [f"--volume={os.getcwd()}/{name}:/{name}" for name in ("data", "code", "file/settings")]
+    with container("first", *mounts, BASE, "sleep", "1h") as first:
+        for mount in "./data:/data", "./link:/data", "./code:/code":
+            write_project(db={"volumes": [mount]})
+            assert f"{first} writes to {os.getcwd()}{mount.split(':')[1]}," in refusal()
+        write_project(web={"volumes": ["./file/settings:/file/settings", "./data:/data:ro"]},
+                      backup={"volumes": ["./data:/source"]})
+        with started() as cluster:
+            cluster.type()
+            assert "copy" not in cluster.output()
+
+
+def a_single_file_is_data_too():
+    Path("rows.db").touch()
+    write_project(db={"volumes": ["./rows.db:/rows.db"]})
     try:
-        with container("first", *mounts, BASE, "sleep", "1h") as first:
-            for mount in "./data:/data", "./link:/data", "./declared:/declared":
-                write_project(db={"image": image, "volumes": [mount]})
-                assert f"{first} writes to {os.getcwd()}{mount.split(':')[1]}," in refusal()
-            write_project(web={"volumes": ["./code:/code", "./data:/data:ro"]}, backup={"volumes": ["./data:/source"]})
-            with started() as cluster:
-                cluster.type()
-                assert "copy" not in cluster.output()
+        with started() as cluster:
+            compose("create")
+            cluster.wait(lambda: cluster.events("db", "exit"), "the service to stop for a new copy")
     finally:
-        docker("rmi", image)
+        compose("down", "-t", "0")
 
 
 # --- what `docker compose up` accepts ---
@@ -476,8 +485,9 @@ CHECKS = [(whole_project,), (a_killed_dlab_leaves_only_the_users_own,), (stopped
           (a_container_that_inherits_our_labels_stays,),
           *[(services_save_when_the_run_ends, end) for end in ("quit", "SIGKILL", *soak("SIGINT", "SIGHUP"))],
           *[(ctrl_c_kills_a_service_that_does_not_stop, where) for where in ("prompt", "dashboard")],
-          *[(a_service_yields_to_its_copy, source) for source in ("rows", *soak("./data"))],
-          (only_data_cannot_be_shared,), (unusual_settings_reach_the_engine,), (an_image_is_pulled_before_it_is_built,),
+          *[(a_service_yields_to_its_copy, source) for source in ("./data", *soak("rows"))],
+          (only_writable_mounts_cannot_be_shared,), (a_single_file_is_data_too,),
+          (unusual_settings_reach_the_engine,), (an_image_is_pulled_before_it_is_built,),
           (a_hook_runs_once_for_all_replicas,), (errors_name_their_cause,), (a_missing_or_old_compose_is_named,)]
 
 
