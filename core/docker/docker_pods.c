@@ -166,13 +166,16 @@ static json_t *agent_command(const struct pods *p, int node)
 }
 
 /* A connection that waited out a long cut is to go on soon after it: the kernel's own pause would be two minutes.
- * The kernel gives up after a number of retries, so with shorter pauses, connect() would fail after only 7 s. */
+ * The kernel gives up after a number of retries, so with shorter pauses, a handshake would fail after about 7 s, and a
+ * closed connection (an orphan) would discard its unacknowledged data after 2 s. */
 json_t *pods_tcp_settings(const struct pods *p)
 {
 	json_t *o = json_pack("{s:s}", "net.ipv4.tcp_retries2", "120");
 	if (p->engine.has_rto_max) {
 		json_object_set_new(o, "net.ipv4.tcp_rto_max_ms", json_string("1000"));
 		json_object_set_new(o, "net.ipv4.tcp_syn_retries", json_string("120"));
+		json_object_set_new(o, "net.ipv4.tcp_synack_retries", json_string("60"));
+		json_object_set_new(o, "net.ipv4.tcp_orphan_retries", json_string("120"));
 	}
 	return o;
 }
