@@ -346,12 +346,14 @@ static void damage_files(struct replay *r, const struct event *note)
 	free(folder);
 }
 
-static void tear_writes(struct replay *r)
+static int tear_writes(struct replay *r, struct err *e)
 {
+	struct err failure = { "" };
 	struct buf ignored = BUF_EMPTY;
 	if (r->writes && writes_several(r->writes))
-		writes_tear(r->writes, &ignored);
+		writes_tear(r->writes, &ignored, &failure);
 	buf_done(&ignored);
+	return *failure.text ? err_set(e, "%s", failure.text) : 0;
 }
 
 static int replay_event(struct replay *r, const struct event *event, struct err *e)
@@ -366,7 +368,7 @@ static int replay_event(struct replay *r, const struct event *event, struct err 
 	else if (event->kind == EVENT_FAULT)
 		repeat_fault(r, event);
 	else if (is_torn_write(event, r->node))
-		tear_writes(r);
+		return tear_writes(r, e);
 	else if (event_is_note(event, NOTE_OVERWRITTEN) && event->why == r->node)
 		damage_files(r, event);
 	else if (event->kind == EVENT_KILL && event->arg == FAULT_WRITECRASH && event->src == r->node)

@@ -621,8 +621,9 @@ static void assert_consistent(const struct fabric *f)
  * time. That changes no schedule: the next call goes on at the same point. */
 static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, struct err *e)
 {
-	(void)e;
 	assert(until_ns >= f->now);
+	if (*f->failure.text)
+		return err_set(e, "%s, so this run has no verdict", f->failure.text);
 	for (;;) {
 		collect_inits(f);
 		if (f->net)
@@ -705,7 +706,7 @@ static enum note_type sim_tear(struct fabric *f, int node, struct buf *what)
 {
 	if (f->child[node].pid || !sim_wrote_several(f, node))
 		return NOTE_PLAIN;
-	return writes_tear(f->writes[node], what) ? NOTE_TORN_SAVES : NOTE_TORN_FILES;
+	return writes_tear(f->writes[node], what, &f->failure) ? NOTE_TORN_SAVES : NOTE_TORN_FILES;
 }
 
 static struct slice sim_unfinished_line(struct fabric *f, int node)

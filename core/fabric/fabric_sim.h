@@ -45,6 +45,7 @@ struct fabric {
 	struct writes *writes[NODES_MAX]; /* owned; NULL: nobody asked for it */
 	int64_t step_sent_ns[NODES_MAX];  /* in virtual time: when the node's last step first sent a message; 0: never */
 	struct disk *disk[NODES_MAX];     /* owned; see sim_disk */
+	struct err failure;               /* of a fault that changes a node's files; if set, next() fails with it */
 	struct write_crash *write_crash[NODES_MAX]; /* owned; NULL: that fault is not set */
 	struct slow_nodes *slow;          /* owned; NULL: no node has ever been slow */
 	bool counts_writes;               /* for that fault, of the node that runs in virtual time now */

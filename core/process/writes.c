@@ -353,45 +353,45 @@ bool writes_several(struct writes *w)
 	return several && all_are_restorable(w);
 }
 
-static void restore_first_save(const struct writes *w, const struct file *f)
+static bool restore_first_save(const struct writes *w, const struct file *f, struct err *e)
 {
-	struct err e;
 	struct buf saved = BUF_EMPTY;
 	char *path = path_of(w, f);
-	if (read_first_save(f, &saved))
-		file_replace(path, buf_as_slice(&saved), &e);
+	bool is_restored = read_first_save(f, &saved) && file_replace(path, buf_as_slice(&saved), e) == 0;
 	buf_done(&saved);
 	free(path);
+	return is_restored;
 }
 
-static void file_give_back(const struct writes *w, const struct file *f)
+static bool file_give_back(const struct writes *w, const struct file *f, struct err *e)
 {
-	struct err e;
 	char *path = path_of(w, f);
-	if (f->existed)
-		file_replace(path, buf_as_slice(&f->before), &e);
-	else
-		unlink(path);
+	int rc = f->existed ? file_replace(path, buf_as_slice(&f->before), e) : tree_remove(path, e);
 	free(path);
+	return rc == 0;
 }
 
-bool writes_tear(struct writes *w, struct buf *what)
+bool writes_tear(struct writes *w, struct buf *what, struct err *failure)
 {
+	struct err why = { "a file cannot be read" };
+	bool is_restored = true;
 	const struct file *first = first_changed(w);
 	const char *between = " but not ";
 	buf_printf(what, "`%s`", first->name);
 	bool separates_saves = !was_complete_before_others(w, first);
 	if (separates_saves) {
 		placeholders.were_needed = true;
-		restore_first_save(w, first);
+		is_restored = restore_first_save(w, first, &why);
 		buf_str(what, " once, but not a second time");
 		between = ", nor ";
 	}
 	for (int i = 0; i < w->files; i++)
 		if (&w->file[i] != first && is_changed(&w->file[i])) {
-			file_give_back(w, &w->file[i]);
+			is_restored &= file_give_back(w, &w->file[i], &why);
 			buf_printf(what, "%s`%s`", between, w->file[i].name);
 			between = ", ";
 		}
+	if (!is_restored)
+		err_set(failure, "cannot undo the last writes of a crashed node: %s", why.text);
 	return separates_saves;
 }

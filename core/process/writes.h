@@ -38,7 +38,8 @@ void writes_step(struct writes *);
  * be separated. */
 bool writes_several(struct writes *);
 /* Takes back all but the first. Nobody else may write meanwhile. "`counter`, and not `seen`" is appended. Returns
- * true if it separated two saves of one file. */
-bool writes_tear(struct writes *, struct buf *what);
+ * true if it separated two saves of one file. If a file cannot be taken back, it sets `failure`, and the run must
+ * end. */
+bool writes_tear(struct writes *, struct buf *what, struct err *failure);
 
 #endif

@@ -35,6 +35,8 @@ static void list_tree(struct disk_listing *l, char *path)
 		l->item = xrealloc(l->item, (l->n ? 2 * l->n : 1) * sizeof *l->item);
 	l->item[l->n++] = (struct disk_item){ path, st };
 	int n = S_ISDIR(st.st_mode) ? scandir(path, &children, is_child, by_name) : 0;
+	if (n < 0 && errno != EACCES) /* the model never saw what the node keeps unreadable */
+		l->error = errno;
 	for (int i = 0; i < n; i++) {
 		list_tree(l, xasprintf("%s/%s", path, children[i]->d_name));
 		free(children[i]);

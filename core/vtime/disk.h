@@ -50,13 +50,14 @@ bool disk_sync(struct disk *, const char *path);
 bool disk_sync_inode(struct disk *, uint64_t inode);
 void disk_sync_all(struct disk *);
 
-/* --- faults. Each appends a description of the damage to `report`, or nothing if there was none --- */
+/* --- faults. Each appends a description of the damage to `report`, or nothing if there was none.
+ * After an error, the folder may be in a state that no real disk can have, so the run must end --- */
 
 enum disk_loss { DISK_LOSS_RANDOM, DISK_LOSS_DROP, DISK_LOSS_TEAR, DISK_LOSS_COUNT };
 
 /* What survives is durable afterwards. */
-void disk_lose_power(struct disk *, enum disk_loss, uint64_t seed, struct buf *report);
+int disk_lose_power(struct disk *, enum disk_loss, uint64_t seed, struct buf *report, struct err *);
 /* Flips one bit in the file `name` (relative to the folder), or in any file if that is "". */
-void disk_flip_bit(struct disk *, const char *name, uint64_t seed, struct buf *report);
+int disk_flip_bit(struct disk *, const char *name, uint64_t seed, struct buf *report, struct err *);
 
 #endif

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "compare.h"
+#include "files.h"
 
 enum { SECTOR = 512, LOSSES_NAMED = 3 };
 
@@ -71,14 +72,31 @@ static void keep_sectors(const struct disk_file *f, struct buf *data, struct rng
 			revert(f, data, at, size_min(at + SECTOR, data->n));
 }
 
-static bool overwrite(const char *path, struct slice data)
+/* A fault also damages a file that the node has made read-only. */
+static int open_for_damage(const struct disk_item *item)
 {
-	int fd = open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+	chmod(item->path, item->st.st_mode | S_IRUSR | S_IWUSR);
+	int fd = open(item->path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
+	fchmod(fd, item->st.st_mode);
+	return fd;
+}
+
+static bool overwrite(const struct disk_item *item, struct slice data)
+{
+	int fd = open_for_damage(item);
 	if (fd < 0)
 		return false;
-	bool done = pwrite(fd, data.s, data.n, 0) == (ssize_t)data.n && ftruncate(fd, (off_t)data.n) == 0;
+	bool done = file_write_all(fd, data) == 0 && ftruncate(fd, (off_t)data.n) == 0;
 	close(fd);
 	return done;
+}
+
+/* Ends a fault, and frees its listing. */
+static int finish_fault(struct disk *d, struct disk_listing *l, struct err *e)
+{
+	disk_listing_done(l);
+	errno = d->error ? d->error : l->error;
+	return errno ? err_errno(e, "cannot apply a disk fault to %s", d->folder) : 0;
 }
 
 static void describe_damage(struct buf *what, const char *name, enum outcome outcome, size_t before, size_t after)
@@ -108,14 +126,15 @@ static void damage_file(struct disk *d, const struct disk_item *item, enum disk_
 	struct buf cached = BUF_EMPTY, data = BUF_EMPTY, what = BUF_EMPTY;
 	const char *name = disk_relative(d, item->path);
 	struct rng rng;
-	if (f && f->is_modelled && disk_read(item->path, &cached)) {
+	if (f && f->is_modelled && item->st.st_size <= DISK_FILE_MAX && disk_check(d, disk_read(item->path, &cached))) {
 		rng_seed(&rng, hash_bytes(seed, name, strlen(name)));
 		enum outcome outcome = choose_outcome(loss, &rng);
 		f->shortest = size_min(f->shortest, cached.n);
 		f->is_modelled = false; /* once, even if it has several names */
 		buf_add(&data, cached.s, cached.n);
 		damage_contents(f, &data, outcome, &rng);
-		if (!slice_eq(buf_as_slice(&data), buf_as_slice(&cached)) && overwrite(item->path, buf_as_slice(&data)))
+		bool is_damaged = !slice_eq(buf_as_slice(&data), buf_as_slice(&cached));
+		if (is_damaged && disk_check(d, overwrite(item, buf_as_slice(&data))))
 			describe_damage(&what, name, outcome, cached.n, data.n);
 	}
 	note_loss(losses, &what);
@@ -130,7 +149,7 @@ static size_t changes_to_keep(size_t changes, enum disk_loss loss, struct rng *r
 	return loss == DISK_LOSS_TEAR || rng_below(rng, 2) ? changes : rng_below(rng, changes + 1);
 }
 
-void disk_lose_power(struct disk *d, enum disk_loss loss, uint64_t seed, struct buf *report)
+int disk_lose_power(struct disk *d, enum disk_loss loss, uint64_t seed, struct buf *report, struct err *e)
 {
 	struct losses losses = { report, 0 };
 	struct rng rng;
@@ -143,18 +162,18 @@ void disk_lose_power(struct disk *d, enum disk_loss loss, uint64_t seed, struct 
 	struct disk_listing l = disk_list(d);
 	for (size_t i = 0; i < l.n; i++)
 		damage_file(d, &l.item[i], loss, seed, &losses);
-	disk_listing_done(&l);
 	if (losses.n > LOSSES_NAMED)
 		buf_printf(report, " and %d more", losses.n - LOSSES_NAMED);
 	disk_sync_all(d);
+	return finish_fault(d, &l, e);
 }
 
 /* --- bit flips --- */
 
-static bool flip_at(const char *path, off_t at, int bit)
+static bool flip_at(const struct disk_item *item, off_t at, int bit)
 {
 	unsigned char byte = 0;
-	int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
+	int fd = open_for_damage(item);
 	if (fd < 0)
 		return false;
 	bool done = pread(fd, &byte, 1, at) == 1;
@@ -177,7 +196,7 @@ static const struct disk_item *choose_file(const struct disk *d, const struct di
 	return chosen;
 }
 
-void disk_flip_bit(struct disk *d, const char *name, uint64_t seed, struct buf *report)
+int disk_flip_bit(struct disk *d, const char *name, uint64_t seed, struct buf *report, struct err *e)
 {
 	struct disk_listing l = disk_list(d);
 	struct rng rng;
@@ -185,11 +204,11 @@ void disk_flip_bit(struct disk *d, const char *name, uint64_t seed, struct buf *
 	const struct disk_item *item = choose_file(d, &l, name, &rng);
 	size_t at = item ? rng_below(&rng, (uint64_t)item->st.st_size) : 0;
 	int bit = (int)rng_below(&rng, 8);
-	if (item && flip_at(item->path, (off_t)at, bit)) {
+	if (item && disk_check(d, flip_at(item, (off_t)at, bit))) {
 		struct disk_file *f = disk_file_find(d, &item->st);
 		if (f && at < f->shortest) /* a power loss does not repair it */
 			f->synced.s[at] = (char)(f->synced.s[at] ^ 1 << bit);
 		buf_printf(report, "bit %d of byte %zu in `%s`", bit, at, disk_relative(d, item->path));
 	}
-	disk_listing_done(&l);
+	return finish_fault(d, &l, e);
 }

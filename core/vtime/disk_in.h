@@ -2,6 +2,8 @@
 #ifndef DLAB_DISK_IN_H
 #define DLAB_DISK_IN_H
 
+#include <errno.h>
+
 #include "disk.h"
 
 enum {
@@ -42,7 +44,16 @@ struct disk {
 	size_t bytes; /* of all synced contents */
 	struct disk_change journal[DISK_JOURNAL_MAX + 1];
 	size_t changes;
+	int error;    /* the errno of a call that failed during a fault; or 0 */
 };
+
+/* Passes on whether a fault's system call succeeded, and remembers a failure. */
+static inline bool disk_check(struct disk *d, bool succeeded)
+{
+	if (!succeeded)
+		d->error = errno ? errno : EIO;
+	return succeeded;
+}
 
 /* --- disk.c --- */
 
@@ -61,6 +72,7 @@ bool disk_read(const char *path, struct buf *);
 struct disk_listing {
 	struct disk_item { char *path; struct stat st; } *item; /* owned */
 	size_t n;
+	int error; /* the errno of a directory that could not be read; or 0 */
 };
 
 struct disk_listing disk_list(const struct disk *);

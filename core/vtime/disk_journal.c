@@ -185,7 +185,8 @@ static bool recreate(struct disk *d, struct disk_file *f, const char *path)
 static bool restore(struct disk *d, struct disk_file *f, const char *path)
 {
 	char *other_name = disk_path_of(d, f);
-	bool restored = other_name ? link(other_name, path) == 0 : !f->inode && recreate(d, f, path);
+	bool is_outside = !other_name && f->inode; /* its remaining links are not in the data folder */
+	bool restored = !is_outside && disk_check(d, other_name ? link(other_name, path) == 0 : recreate(d, f, path));
 	free(other_name);
 	return restored;
 }
@@ -195,25 +196,27 @@ static bool is_at(struct disk *d, const struct disk_file *f, const char *path, s
 	return path && lstat(path, st) == 0 && disk_file_find(d, st) == f;
 }
 
+/* A change that no longer fits the folder, because of something that the model has not seen, just survives. */
 static bool undo(struct disk *d, const struct disk_change *c, const char *at, const char *to)
 {
 	struct stat st;
 	switch (c->kind) {
 	case CHANGE_CREATE:
-		if (!is_at(d, c->file, at, &st) || remove(at) != 0)
+		if (!is_at(d, c->file, at, &st))
 			return false;
+		if (remove(at) != 0) {
+			disk_check(d, errno == ENOTEMPTY);
+			return false;
+		}
 		disk_file_unlinked(d, c->file, &st);
 		return true;
 	case CHANGE_REMOVE:
-		return restore(d, c->file, at);
+		return lstat(at, &st) != 0 && restore(d, c->file, at);
 	case CHANGE_RENAME:
-		if (!is_at(d, c->file, to, &st) || lstat(at, &st) == 0 || rename(to, at) != 0)
-			return false;
-		if (c->other)
-			restore(d, c->other, to);
-		return true;
+		return is_at(d, c->file, to, &st) && lstat(at, &st) != 0 &&
+			disk_check(d, rename(to, at) == 0 && (!c->other || restore(d, c->other, to)));
 	default:
-		return is_at(d, c->file, to, &st) && renameat2(AT_FDCWD, to, AT_FDCWD, at, RENAME_EXCHANGE) == 0;
+		return is_at(d, c->file, to, &st) && disk_check(d, renameat2(AT_FDCWD, to, AT_FDCWD, at, RENAME_EXCHANGE) == 0);
 	}
 }
 

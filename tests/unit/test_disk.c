@@ -1,11 +1,13 @@
 /* The disk model on a real folder: what a power loss may destroy, and what it must keep. */
 #include <fcntl.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -83,7 +85,7 @@ static void make_folder(const char *path)
 static void lose_power(enum disk_loss loss, uint64_t seed)
 {
 	struct buf report = BUF_EMPTY;
-	disk_lose_power(disk, loss, seed, &report);
+	assert_int_equal(disk_lose_power(disk, loss, seed, &report, &(struct err){ "" }), 0);
 	buf_done(&report);
 }
 
@@ -130,7 +132,7 @@ static void unsynced_data_is_lost_and_reported(void **state)
 	write_synced("./log", "one");
 	write_at("./log", 3, "two");
 	write_at("./new", 0, "x");
-	disk_lose_power(disk, DISK_LOSS_DROP, 1, &report);
+	disk_lose_power(disk, DISK_LOSS_DROP, 1, &report, &(struct err){ "" });
 	assert_contents("log=one");
 	assert_string_equal(buf_cstr(&report),
 		"the unsynced creation of `new`, all unsynced writes to `log` (6 -> 3 bytes)");
@@ -324,13 +326,13 @@ static void a_flip_changes_one_bit_for_good(void **state)
 	(void)state;
 	assert_int_equal(symlink("b", "link"), 0);
 	write_synced("./empty", "");
-	disk_flip_bit(disk, "", 1, &report);
+	disk_flip_bit(disk, "", 1, &report, &(struct err){ "" });
 	assert_int_equal(report.n, 0);
 	write_synced("./a", "aaaa");
 	write_synced("./b", "bbbb");
-	disk_flip_bit(disk, "link", 1, &report);
+	disk_flip_bit(disk, "link", 1, &report, &(struct err){ "" });
 	assert_int_equal(report.n, 0);
-	disk_flip_bit(disk, "b", 1, &report);
+	disk_flip_bit(disk, "b", 1, &report, &(struct err){ "" });
 	assert_non_null(strstr(buf_cstr(&report), "in `b`"));
 	lose_power(DISK_LOSS_DROP, 1);
 	assert_true(disk_read("b", &data));
@@ -339,6 +341,59 @@ static void a_flip_changes_one_bit_for_good(void **state)
 	assert_int_equal(flipped, 1);
 	buf_done(&report);
 	buf_done(&data);
+}
+
+/* While the resource's limit is 0. */
+static void assert_power_loss_fails(int resource)
+{
+	struct buf report = BUF_EMPTY;
+	struct err e = { "" };
+	struct rlimit usual;
+	signal(SIGXFSZ, SIG_IGN);
+	getrlimit(resource, &usual);
+	setrlimit(resource, &(struct rlimit){ 0, usual.rlim_max });
+	int rc = disk_lose_power(disk, DISK_LOSS_DROP, 1, &report, &e);
+	setrlimit(resource, &usual);
+	assert_int_equal(rc, -1);
+	assert_non_null(strstr(e.text, folder));
+	buf_done(&report);
+}
+
+static void contents_that_cannot_be_restored_are_an_error(void **state)
+{
+	(void)state;
+	write_synced("./a", "old");
+	write_at("./a", 0, "new");
+	assert_power_loss_fails(RLIMIT_FSIZE);
+}
+
+static void a_replaced_file_that_cannot_be_restored_is_an_error(void **state)
+{
+	(void)state;
+	write_synced("./a", "old");
+	write_synced("./a.new", "new");
+	move("./a.new", "./a", 0);
+	assert_power_loss_fails(RLIMIT_FSIZE);
+}
+
+static void a_folder_that_cannot_be_listed_is_an_error(void **state)
+{
+	(void)state;
+	write_at("./a", 0, "new");
+	assert_power_loss_fails(RLIMIT_NOFILE);
+}
+
+static void a_read_only_file_loses_its_unsynced_writes(void **state)
+{
+	struct stat st;
+	(void)state;
+	write_synced("./a", "old");
+	write_at("./a", 3, "new");
+	assert_int_equal(chmod("a", 0440), 0);
+	lose_power(DISK_LOSS_DROP, 1);
+	assert_int_equal(stat("a", &st), 0);
+	assert_int_equal(st.st_size, 3);
+	assert_int_equal(st.st_mode & 0777, 0440);
 }
 
 int main(void)
@@ -350,7 +405,9 @@ int main(void)
 		CASE(deleted_trees_and_links_come_back), CASE(rewriting_in_place_can_leave_any_prefix),
 		CASE(sectors_are_atomic_and_untouched_bytes_are_safe), CASE(what_the_model_cannot_hold_survives),
 		CASE(any_changes_can_be_undone), CASE(a_synced_path_survives_whatever_else_is_lost),
-		CASE(a_flip_changes_one_bit_for_good),
+		CASE(a_flip_changes_one_bit_for_good), CASE(contents_that_cannot_be_restored_are_an_error),
+		CASE(a_replaced_file_that_cannot_be_restored_is_an_error), CASE(a_folder_that_cannot_be_listed_is_an_error),
+		CASE(a_read_only_file_loses_its_unsynced_writes),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

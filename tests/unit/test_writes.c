@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -81,9 +82,30 @@ static void begin(struct bench *b)
 static void assert_torn(struct bench *b, const char *what)
 {
 	struct buf said = BUF_EMPTY;
+	struct err failure = { "" };
 	assert_true(writes_several(b->writes));
-	writes_tear(b->writes, &said);
+	writes_tear(b->writes, &said, &failure);
+	assert_string_equal(failure.text, "");
 	assert_string_equal(buf_cstr(&said), what);
+	buf_done(&said);
+}
+
+static void a_file_that_cannot_be_taken_back_is_a_failure(void **state)
+{
+	struct bench *b = *state;
+	struct buf said = BUF_EMPTY;
+	struct err failure = { "" };
+	struct rlimit usual;
+	save(b, "seen", "old");
+	begin(b);
+	save(b, "counter", "new");
+	save(b, "seen", "new");
+	assert_true(writes_several(b->writes));
+	getrlimit(RLIMIT_NOFILE, &usual);
+	setrlimit(RLIMIT_NOFILE, &(struct rlimit){ 0, usual.rlim_max });
+	writes_tear(b->writes, &said, &failure);
+	setrlimit(RLIMIT_NOFILE, &usual);
+	assert_non_null(strstr(failure.text, "seen"));
 	buf_done(&said);
 }
 
@@ -389,7 +411,7 @@ static void play_random_step(struct random_step *s, unsigned crashes[2])
 		random_operation(s);
 	if (!writes_several(w))
 		return;
-	crashes[writes_tear(w, &said)]++;
+	crashes[writes_tear(w, &said, &(struct err){ "" })]++;
 	writes_start(w);
 	uint64_t hash = folder_hash(s);
 	while (s->n > 0 && s->prefix[s->n - 1] != hash)
@@ -444,6 +466,7 @@ int main(void)
 		T(an_earlier_write_through_mmap_is_not_undone),
 		T(closing_a_file_is_not_a_write),
 		T(a_crash_leaves_a_prefix),
+		T(a_file_that_cannot_be_taken_back_is_a_failure),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
