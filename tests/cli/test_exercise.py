@@ -25,7 +25,8 @@ class Exercise(LabCase):
         self.copy = self.work / "mine/server.py"
 
     def test_the_learners_copy_replaces_the_labs_code(self):
-        self.assertIn(BUNDLED, self.dlab("test mine --no-shrink", status=1))
+        self.assertIn("`dlab next mine`", self.dlab("test mine", status=2))
+        self.assertIn(BUNDLED, self.dlab("run mine -n 1", typed=""))
         self.dlab("next mine")
         self.assertNotIn(BUNDLED, self.dlab("test mine --no-shrink", status=1))
         self.copy.write_text(SERVER)
@@ -34,6 +35,22 @@ class Exercise(LabCase):
         self.assertIn("value=5", self.dlab("run mine -n 1", typed="n1 write value=5\nn1 read\n").split("read_ok")[1])
         self.assertEqual((self.work / "dlab.json").read_text(), '{"labs": {}}')
         self.assertIn("only on sim", self.dlab("test mine --box", status=2))
+
+    def test_a_copy_that_is_gone_is_not_replaced_by_the_labs_code(self):
+        self.dlab("next mine")
+        self.copy.parent.rename(self.work / "renamed")
+        for command in "test mine", "test mine --box", "test mine --fabric proc", "run mine":
+            with self.subTest(command):
+                self.assertIn("no folder mine with your copy", self.dlab(command, status=2, typed=""))
+        self.copy.parent.symlink_to("nowhere")
+        self.assertIn("no folder mine with your copy", self.dlab("test mine", status=2))
+
+    def test_a_broken_copy_shows_its_error(self):
+        self.dlab("next mine")
+        self.copy.write_text("def (")
+        self.assertIn("SyntaxError", self.dlab("test mine", status=3))
+        self.copy.unlink()
+        self.assertIn("No such file", self.dlab("test mine", status=3))
 
     def test_a_named_folder_is_tested_again_by_the_printed_command(self):
         self.write("my try/server.py", FORGETFUL)

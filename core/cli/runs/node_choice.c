@@ -98,6 +98,8 @@ int prepare_node(const struct command *c, const struct workspace *w, const struc
 {
 	struct err e = { "" };
 	if (runs_lab_servers(r->lab, r->after)) {
+		if (!r->after && exercise_need_copy(w, r->lab, &e) != 0)
+			return cmd_usage(c, "%s", e.text);
 		*cwd = xstrdup(registry_folder(r->lab->id));
 		*argv = exercise_command(w, r->lab, r->after, r->in_container || r->build != command_run, &e);
 		return *argv ? 0 : cmd_usage(c, "%s", e.text);

@@ -22,6 +22,36 @@ int exercise_copy(const struct lab *lab, const char *to, struct err *e)
 	return rc;
 }
 
+/* This file exists once the workspace has had a copy. The caller frees the path. */
+static char *marker_of(const struct workspace *w, const struct lab *lab)
+{
+	return xasprintf("%s/exercises/%s", w->state, lab->id);
+}
+
+int exercise_need_copy(const struct workspace *w, const struct lab *lab, struct err *e)
+{
+	if (!w->doc || !lab_exercise(lab))
+		return 0;
+	char *folder = exercise_folder(w, lab), *marker = marker_of(w, lab);
+	int rc = 0;
+	if (file_is_folder(folder))
+		file_write_new(marker, SLICE(""), &(struct err){ "" });
+	else
+		rc = err_set(e, "there is no folder %s with your copy of %s. If you moved it, name the new folder after --; "
+			"`dlab next %s` makes a new copy", path_from_here(folder), lab->id, lab->id);
+	free(marker);
+	free(folder);
+	return rc;
+}
+
+static bool has_lost_copy(const struct workspace *w, const struct lab *lab, struct err *e)
+{
+	char *marker = marker_of(w, lab);
+	bool is_lost = exercise_need_copy(w, lab, e) != 0 && file_exists(marker);
+	free(marker);
+	return is_lost;
+}
+
 int exercise_add(const struct workspace *w, const struct lab *lab, struct err *e)
 {
 	char *folder = exercise_folder(w, lab), *draft = xasprintf("%s/starter-%ld", w->state, (long)getpid());
@@ -33,7 +63,7 @@ int exercise_add(const struct workspace *w, const struct lab *lab, struct err *e
 	tree_remove(draft, &(struct err){ "" });
 	free(draft);
 	free(folder);
-	return rc;
+	return rc == 0 ? exercise_need_copy(w, lab, e) : rc;
 }
 
 bool runs_lab_servers(const struct lab *lab, char *const *after)
@@ -46,6 +76,8 @@ char **exercise_command(const struct workspace *w, const struct lab *lab, char *
 {
 	if (!lab_exercise(lab))
 		return server_lab_command(lab, e);
+	if (!after && has_lost_copy(w, lab, e))
+		return NULL;
 	char *copy = !after && w->doc ? exercise_folder(w, lab) : NULL;
 	const char *chosen = after ? after[0] : copy;
 	char *folder = chosen && file_is_folder(chosen) ? realpath(chosen, NULL) : NULL;

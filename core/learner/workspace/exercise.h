@@ -14,10 +14,13 @@ int exercise_copy(const struct lab *, const char *to, struct err *);
 int exercise_add(const struct workspace *, const struct lab *, struct err *);
 
 /* The command of any lab of real servers, as from server_lab_command. An exercise runs the folder in `after`, the words
- * after "--"; without these, the learner's copy; and without one, the lab's own code, which it says on stderr.
+ * after "--"; without these, the learner's copy. The lab's own code runs only where there never was a copy, which it
+ * says on stderr.
  * Confined nodes, in a container or the sandbox, see only the lab's folder. With `after`, no workspace is needed. */
 char **exercise_command(const struct workspace *, const struct lab *, char *const *after, bool is_confined,
 	struct err *);
+/* For commands that judge code: an error if the workspace has no copy, even if it never had one. */
+int exercise_need_copy(const struct workspace *, const struct lab *, struct err *);
 /* Whether exercise_command applies. It does not if `after` is already a whole command, such as a demo's. */
 bool runs_lab_servers(const struct lab *, char *const *after);
 
