@@ -6,6 +6,7 @@ variants here need DLAB_SOAK=1. usage: test_storefront.py [Class.test]"""
 import importlib
 import shutil
 import sys
+import types
 
 from case_studies import FOLDER, missing_packages
 from harness import ROOT, Case, main, soak_only
@@ -60,6 +61,13 @@ class Rules(Case):
         books(operation(grader.buy(1), 0), change, again).check_prices()
         self.breaks("out of date", books(change, again).check_prices)
 
+    def test_an_unconfirmed_change_is_tried_again(self):
+        plan = grader.StalePrice(types.SimpleNamespace(rng=None))
+        plan.ms(page(0, 5))
+        self.assertIsNone(plan.after(operation(grader.reprice(7), 3.2, {})))
+        self.assertEqual(plan.after(operation(grader.reprice(7), 3.2)).request, grader.reprice(8))
+        self.assertEqual(plan.after(operation(grader.reprice(8), 20.1)).request, grader.reprice(9))
+
     def test_an_unknown_purchase_is_absent_or_whole(self):
         unknown, charges = operation(grader.buy(1), 0), [[1, 5]]
         for right in (books(unknown), books(unknown, orders=[1]), books(unknown, charges=charges, due=[]),
@@ -113,6 +121,14 @@ RETRY_IN_MEMORY = """\
                     __import__("time").sleep(0.2)
         __import__("plumbing").background(retry)
 """
+SLOW_RETRIES_EDITS = [("web.py", "import NoBackoff", "import ConstantBackoff"),
+                      ("web.py", "Retry(NoBackoff(), retries=0)",
+                       "Retry(ConstantBackoff(4), 3), retry_on_error=[redis.ConnectionError, redis.TimeoutError]")]
+LATE_SHOP_EDIT = ("web.py", "def buy(order: int) -> Body:\n", """\
+def buy(order: int) -> Body:
+    if order == 7 and stored_price() == 5:
+        raise OSError("not now")
+""")
 NOT_PUBLISHED = '        print(f"could not publish order {order}")\n'
 OWED = '"SELECT order_id FROM charges EXCEPT SELECT order_id FROM mailed"'
 MARK_ALL = '"INSERT INTO mailed SELECT order_id FROM charges ON CONFLICT DO NOTHING RETURNING order_id"'
@@ -196,6 +212,16 @@ class Designs(Case):
 
     def test_wrong_long_expiry(self):
         self.fails("stale-price", "out of date", EXPIRY_EDIT, ("web.py", "ex=2", "ex=6"))
+
+    def test_wrong_confirms_after_slow_retries(self):
+        self.fails("stale-price", "out of date", *SLOW_RETRIES_EDITS)
+
+    def test_right_expiry_with_slow_retries(self):
+        self.passes("stale-price", *SLOW_RETRIES_EDITS, base=SOLUTION)
+
+    def test_wrong_after_refusing_the_first_attempts(self):
+        self.fails("double-charge", "charged at most once", LATE_SHOP_EDIT,
+                   ("order.py", "ATTEMPTS = 5", "ATTEMPTS = 1"))
 
     def test_wrong_no_cache(self):
         self.fails("stale-price", "uses the cache", ("web.py", 'cache.set("price", price)', "pass"))

@@ -15,6 +15,7 @@ from typing import Any
 from dlab_client import HOST, HOSTS, NODE, Body, Connection, Error, connect
 
 TIMEOUT = 4
+REPRICE_TIMEOUT = 20  # as long as the test stale-price waits
 HTTP, REDIS, POSTGRES, NATS, SPOOL = 8000, 6379, 5432, 4222, 8025  # ports
 POSTGRES_PROTOCOL = 3 << 16
 
@@ -57,7 +58,7 @@ def on_price(request: Body) -> Body:
 
 
 def on_reprice(request: Body) -> None:
-    http("/reprice", price=request["price"])
+    http("/reprice", REPRICE_TIMEOUT, price=request["price"])
 
 
 # --- the auditor ---

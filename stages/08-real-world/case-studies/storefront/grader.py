@@ -3,7 +3,7 @@
 The rules are those of the lesson. Each directed test checks its own rule, so they can be solved in any order."""
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import NamedTuple
 
 from dlab_grader import Body, Draw, FollowUp, Grader, Operation, Violation, run
@@ -14,7 +14,9 @@ PRICE: Body = {"type": "price"}
 
 # These follow the fault schedules in lab.txt.
 FIRST_FAULT_MS, SERVICES_BACK_MS = 1000, 5000
-SLOW_DB_MS, SLOW_DB_UNTIL_MS, CACHE_CUT_MS = 50, 2000, 3000
+SLOW_DB_MS, SLOW_DB_UNTIL_MS, CACHE_CUT_MS, WEB_CRASH_MS = 50, 2000, 3000, 4500
+LONG_CUT_MS, LONG_CUT_UNTIL_MS = 20_000, 40_000
+RECOVERY_MS = 15_000
 QUEUE_DOWN_BUYS_UNTIL_MS, QUEUE_BACK_MS, MAIL_CRASHES_UNTIL_MS = 2000, 4000, 24_100
 PAY_PAUSED_UNTIL_MS = 3000
 
@@ -202,9 +204,14 @@ class Directed(Storm):
 class DoubleCharge(Directed):
     """Client 1 keeps buying. Clients 2 and 3 send one order together, and repeat it after the price has changed.
 
-    pay has just restarted, so it has no open connection that would let one of the two finish before the other."""
+    pay has just restarted, so it has no open connection that would let one of the two finish before the other.
+    The shop may refuse purchases for a while, so client 2 goes on until it has repeated a confirmed one."""
 
     SHARED_ORDER = 7
+
+    def __init__(self, grader: Grader) -> None:
+        super().__init__(grader)
+        self.confirmations: Counter[int] = Counter()
 
     def first(self, draw: Draw) -> Body:
         return buy(draw.unique) if draw.client == 1 else PRICE
@@ -216,9 +223,15 @@ class DoubleCharge(Directed):
             return self.at(FIRST_FAULT_MS + 300, buy(self.SHARED_ORDER), op)
         if op.type == "reprice":
             return FollowUp(buy(self.SHARED_ORDER), STALE_MS)
-        if op.client == 2 and self.ms(op) < SERVICES_BACK_MS:
+        order = op.request["order"]
+        self.confirmations[order] += op.ok
+        if op.client != 2 or self.ms(op) > SERVICES_BACK_MS + RECOVERY_MS + 2000:
+            return None
+        if self.ms(op) < SERVICES_BACK_MS:
             return self.at(SERVICES_BACK_MS, reprice(FIRST_PRICE + 1), op)
-        return None
+        if op.ok and self.confirmations[order] > 1:
+            return None
+        return FollowUp(buy(order) if self.confirmations[order] else self.new_purchase(), 1000)
 
     def check(self, books: Books) -> None:
         need_service(self.between(0, FIRST_FAULT_MS - ANSWER_MS, books))
@@ -227,17 +240,29 @@ class DoubleCharge(Directed):
 
 
 class StalePrice(Directed):
-    """Client 1 changes the price before and during the partition, while client 2 keeps looking at it."""
+    """Client 1 changes the price before and during the partition, while client 2 keeps looking at it.
+
+    The rule only covers confirmed changes, and a shop may be slow to confirm one, or refuse. So if the change is not
+    confirmed, client 1 tries again in a long partition, and then once the shop has recovered. Either way, the
+    final `inspect` sees a price that was confirmed more than 3 s earlier."""
 
     def first(self, draw: Draw) -> Body:
         return PRICE
 
-    def after(self, op: Operation) -> FollowUp | None:
-        if op.client == 1 and op.type == "price":
+    def next_change(self, op: Operation) -> FollowUp | None:
+        if op.type == "price":
             return self.at(SLOW_DB_UNTIL_MS + 100, reprice(6), op)
+        price = op.request["price"]
+        if price == 6:
+            return self.at(CACHE_CUT_MS + self.rng.randrange(100, 400), reprice(7), op)
+        if price == 7:
+            is_settled = op.ok and self.ms(op) < WEB_CRASH_MS
+            return None if is_settled else self.at(LONG_CUT_MS + 100, reprice(8), op)
+        return self.at(LONG_CUT_UNTIL_MS + RECOVERY_MS, reprice(9), op) if price == 8 and not op.ok else None
+
+    def after(self, op: Operation) -> FollowUp | None:
         if op.client == 1:
-            return self.at(CACHE_CUT_MS + self.rng.randrange(100, 400), reprice(7), op) \
-                if op.request["price"] == 6 else None
+            return self.next_change(op)
         if self.ms(op) < CACHE_CUT_MS:
             return FollowUp(PRICE, 100)
         if op.type == "buy":
@@ -247,6 +272,7 @@ class StalePrice(Directed):
     def check(self, books: Books) -> None:
         books.check_prices()
         need_service(self.between(SLOW_DB_UNTIL_MS, CACHE_CUT_MS - ANSWER_MS, books))
+        need_service(self.between(LONG_CUT_UNTIL_MS + RECOVERY_MS, float("inf"), books))
         books.check_honest()
         pages = self.between(0, SLOW_DB_UNTIL_MS - SLOW_DB_MS, books)
         slow = [op for op in pages if took_ms(op) >= SLOW_DB_MS]

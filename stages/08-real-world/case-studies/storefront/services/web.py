@@ -1,9 +1,12 @@
 """The web server: it shows the price of tea, changes it, and passes purchases on to the order service."""
 import redis  # type: ignore
+from redis.backoff import NoBackoff  # type: ignore
+from redis.retry import Retry  # type: ignore
 
 from plumbing import Body, address, call, serve, sql
 
-cache = redis.Redis(address("cache"), socket_timeout=0.2)
+# The number of retries is explicit, because its default depends on the version of the package.
+cache = redis.Redis(address("cache"), socket_timeout=0.2, retry=Retry(NoBackoff(), retries=0))
 
 
 def stored_price() -> int:

@@ -3,13 +3,16 @@ import threading
 import time
 
 import redis  # type: ignore
+from redis.backoff import NoBackoff  # type: ignore
+from redis.retry import Retry  # type: ignore
 
 from plumbing import Body, Unavailable, address, call, serve, sql
 
 WORKERS, PURCHASE_WORKERS = 8, 4
 FRESH_S = 2
 
-cache = redis.Redis(address("cache"), socket_timeout=0.2)
+# The number of retries is explicit, because its default depends on the version of the package.
+cache = redis.Redis(address("cache"), socket_timeout=0.2, retry=Retry(NoBackoff(), retries=0))
 bulkhead = threading.Semaphore(PURCHASE_WORKERS)
 
 
