@@ -250,7 +250,7 @@ static int parse_condition(struct parser *p, struct slice text, struct condition
 }
 
 /* Variables have only placeholders yet, so a line with one may look as if it had no effect. */
-static int parse_fault(struct parser *p, const struct scenario_action *a, struct err *e)
+static int parse_fault(struct parser *p, struct scenario_action *a, struct err *e)
 {
 	struct scenario *s = p->s;
 	struct roles roles = roles_before_run(&s->lanes, s->lab);
@@ -258,6 +258,7 @@ static int parse_fault(struct parser *p, const struct scenario_action *a, struct
 	struct err warning;
 	if (fault_command_parse(&roles, buf_as_slice(&p->expanded), faults, e) < 0)
 		return -1;
+	a->fault = memcpy(arena_zero(&s->arena, sizeof *faults), faults, sizeof *faults);
 	s->disk |= fault_is_of_disks(faults->kind);
 	int rc = strchr(a->text, '$') ? 0 : fault_command_check_effect(&roles, buf_as_slice(&p->expanded), e);
 	if (rc > 0 && !s->warning) {

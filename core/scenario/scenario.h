@@ -21,6 +21,7 @@ enum condition_kind {
 	CONDITION_LEADS, CONDITION_FOLLOWS, CONDITION_UP, CONDITION_APPLIED, CONDITION_BOARD, /* of `nodes` */
 	CONDITION_PICTURE,     /* `text` is an item's name, and optionally a part of its label or JSON */
 	CONDITION_SENT, CONDITION_FLYING, /* `text` is a message type, and optionally a part of the body */
+	CONDITION_THROUGHPUT, CONDITION_QUEUE, /* as the dashboard measures them while a node is slow */
 	CONDITION_REPLY, CONDITION_REPLIES, CONDITION_ERROR, CONDITION_SILENCE
 };
 
@@ -29,7 +30,7 @@ struct condition {
 	bool negated;
 	const char *nodes; /* "all", "n1,$B" */
 	const char *text;  /* APPLIED: the command. BOARD: the cell. REPLY: part of the body, or "" */
-	int64_t count;     /* REPLIES */
+	int64_t count;     /* REPLIES, THROUGHPUT, QUEUE */
 };
 
 enum scenario_action_kind {
@@ -48,6 +49,7 @@ struct scenario_action {
 	const char *text;           /* the line, with its variables */
 	int64_t ns;                 /* GO, HOLD */
 	struct condition condition; /* WAIT, EXPECT */
+	const struct fault *fault;  /* FAULT, except for `lie` and `load`: the line's first, with placeholder nodes */
 };
 
 struct scenario_step {

@@ -193,7 +193,7 @@ char **syntax_words(struct arena *a, struct slice text, struct err *e)
 
 /* --- conditions --- */
 
-enum operands { NOTHING, NODES, NODES_AND_TEXT, TEXT, ANY_TEXT, COUNT };
+enum operands { NOTHING, NODES, NODES_AND_TEXT, TEXT, ANY_TEXT, COUNT, NODES_AND_COUNT };
 
 static const struct condition_form {
 	const char *words;
@@ -211,6 +211,8 @@ static const struct condition_form {
 	{ "picture", CONDITION_PICTURE, TEXT, "picture n1 leader" },
 	{ "sent", CONDITION_SENT, NODES_AND_TEXT, "sent n1,n2 prevote nil" },
 	{ "flying", CONDITION_FLYING, TEXT, "flying marker" },
+	{ "throughput", CONDITION_THROUGHPUT, COUNT, "throughput 100" },
+	{ "queue", CONDITION_QUEUE, NODES_AND_COUNT, "queue n1 10" },
 	{ "reply", CONDITION_REPLY, ANY_TEXT, "reply" },
 	{ "replies", CONDITION_REPLIES, COUNT, "replies 2" },
 	{ "error", CONDITION_ERROR, NOTHING, "error" },
@@ -242,13 +244,14 @@ static const char *take_nodes(struct arena *a, struct slice *text)
 
 static bool take_operands(struct arena *a, struct slice text, enum operands operands, struct condition *c)
 {
-	if (operands == NODES || operands == NODES_AND_TEXT)
+	if (operands == NODES || operands == NODES_AND_TEXT || operands == NODES_AND_COUNT)
 		c->nodes = take_nodes(a, &text);
 	c->text = arena_copy(a, text).s;
 	switch (operands) {
 	case NODES: return *c->nodes && !text.n;
 	case TEXT:
 	case NODES_AND_TEXT: return text.n > 0;
+	case NODES_AND_COUNT:
 	case COUNT: return slice_int(text, &c->count) && c->count > 0 && c->count <= REPLIES_MAX;
 	case ANY_TEXT: return true;
 	default: return !text.n;
@@ -268,5 +271,5 @@ int syntax_condition(struct arena *a, struct slice text, struct condition *c, st
 				err_set(e, "write this condition as in `%s`", f->example);
 		}
 	return err_set(e, "\"%.*s\" is not a condition; use leader, new leader, two leaders, follower, up, applied, board, "
-		"picture, sent, flying, reply, replies, error or silence", QUOTED(text));
+		"picture, sent, flying, throughput, queue, reply, replies, error or silence", QUOTED(text));
 }

@@ -57,9 +57,27 @@ class Scenarios(Case):
             self.assertIn(f"a.scenario:{error}", self.dlab("demo", self.write("a.scenario", start + end),
                                                            status=status))
 
-    def test_a_demo_reports_a_refused_fault(self):
-        self.write("a.scenario", "scenario: 1\nlab: echo\ncaption: a\nreset n1 n2\ngo 10ms\n")
-        self.assertIn('a command was skipped: "reset" acts on TCP', self.dlab("demo", "a.scenario"))
+    def test_a_demo_that_lacks_a_fault_stops_before_its_first_step(self):
+        for lab, fault, fabric, reason in (("echo", "reset n1 n2", "sim", '"reset" acts on TCP'),
+                                           ("echo", "slow all 1ms", "proc", '"slow" needs --fabric sim'),
+                                           ("echo", "powerloss n1", "proc", "need --fabric sim"),
+                                           ("echo", "lose n1 > n2", "docker", "needs --fabric sim or proc"),
+                                           ("pbft", "lie n1", "docker", "needs --fabric sim or proc"),
+                                           ("sockets", "isolate n1", "proc", "needs --fabric sim or docker")):
+            with self.subTest(fault):
+                self.write("a.scenario", f"scenario: 1\nlab: {lab}\nsockets: {'yes' if lab == 'sockets' else 'no'}\n"
+                                         f"caption: The first words\ngo 10ms\ncaption: b\n{fault}\ngo 10ms\n")
+                out = self.dlab("demo", "a.scenario", "--fabric", fabric, status=3)
+                self.assertRegex(out, f"a.scenario:7: .*{reason}")
+                self.assertNotIn("The first words", out)
+
+    def test_conditions_on_throughput_and_queues(self):
+        """One node, and 20 ms for each request and its reply."""
+        start = "scenario: 1\nlab: echo\nnodes: 1\ncaption: a\nslow all 10ms\nload 8\ngo 1500ms\n"
+        holding = "expect throughput 45\nexpect not throughput 55\nexpect queue n1 5\nexpect not queue all 9\n"
+        self.dlab("demo", self.write("a.scenario", start + holding + "load off\nwait not queue n1 1\n"))
+        for condition in "throughput 55", "queue n1 9":
+            self.dlab("demo", self.write("a.scenario", f"{start}expect {condition}\n"), status=1)
 
     def test_a_run_that_cannot_start_is_reported_with_one_prefix(self):
         self.write("a.scenario", "scenario: 1\ncommand: ./missing\ncaption: a\ngo 10ms\n")

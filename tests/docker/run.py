@@ -303,6 +303,45 @@ def a_silent_kill_leaves_connections_half_open():
     need(endings == ["n1 opener ECONNRESET"], endings)
 
 
+LATE_WRITER = """
+import os, socket
+own = socket.create_server(("", int(os.environ["DLAB_LISTEN"].rsplit(":", 1)[1])))
+link = None
+while True:
+    with own.accept()[0] as client:
+        order = client.recv(100).strip()
+        if order == b"listen":
+            listener = socket.create_server(("", 7000))
+        elif order == b"connect":
+            link = socket.create_connection((os.environ["DLAB_HOST_n2"], 7000))
+        elif order == b"write":
+            link.sendall(b"the late write")
+            link.close()
+        elif order == b"read":
+            client.sendall(b"got " + listener.accept()[0].recv(100))
+        if order:
+            client.sendall(b"\\n")
+"""
+
+
+@check
+def a_closed_connection_goes_on_retransmitting():
+    """The partition must outlast the 2 s after which the kernel would give up."""
+    pathlib.Path(HERE.folder, "late.py").write_text(LATE_WRITER)
+    done = dlab("run", "--sockets", "-n", "2", "--fabric", "docker", "--", "python3", f"{HERE.folder}/late.py",
+                said="n2 listen\nn1 connect\ncut n1 | n2\nn1 write\ngo 4s\nheal\nn2 read\n")
+    need("got the late write" in done.stdout, done.stdout)
+
+
+@check
+def a_demo_stops_if_the_kernel_lacks_its_fault():
+    """No kernel has `late` for sockets."""
+    pathlib.Path(HERE.folder, "a.scenario").write_text("scenario: 1\nlab: sockets\nsockets: yes\n"
+                                                       "caption: The first words\nlate n1 > n2 1s\ngo 10ms\n")
+    done = dlab("demo", "a.scenario", "--fabric", "docker", "--plain")
+    need(done.returncode == 3 and "--fabric sim" in done.stdout and "first words" not in done.stdout, done.stdout)
+
+
 TELLER = """
 import sys, socket
 def read(name):
@@ -963,7 +1002,7 @@ ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, the_advertised_c
                     strangers_are_graded, no_permission, a_killed_harness_leaves_nothing, hostile_network,
                     reused_containers_keep_no_state, containers_that_keep_state_are_replaced, the_manuals_example,
                     an_image_of_another_dlab, a_virtual_environment, socket_traffic_is_captured,
-                    named_nodes_run_their_own_servers)
+                    named_nodes_run_their_own_servers, a_closed_connection_goes_on_retransmitting)
 
 
 def run_all(chosen):

@@ -415,11 +415,13 @@ static int show(const struct app_spec *spec, struct err *e)
 		term_close(a.term);
 		live_await_services(a.control.live);
 	}
+	if (*a.presenter.run.refusal.text)
+		rc = err_set(e, "%s", a.presenter.run.refusal.text);
 	control_stop(&a.control);
 	presenter_end(&a.presenter);
 	demo_list_close(&a.demos);
 	int status = spec->demo ? puzzle_status(&a.control.puzzle) : test_watch_end(&a.watch);
-	rc = a.term ? status : -1;
+	rc = a.term && rc == 0 ? status : -1;
 	grid_done(&a.grid);
 	dash_done(&a.dash);
 	control_done(&a.control);

@@ -172,6 +172,8 @@ static const char *bundled_feature(const struct scenario *d)
 			return "drawings";
 		if (kind == CONDITION_SENT || kind == CONDITION_FLYING)
 			return "message names";
+		if (kind == CONDITION_THROUGHPUT || kind == CONDITION_QUEUE)
+			return "speed";
 	}
 	return NULL;
 }

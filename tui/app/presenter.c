@@ -206,11 +206,12 @@ static void await_start(struct presenter *p)
 		return;
 	p->starting = false;
 	demo_begin_at(&p->run, p->dash->source);
+	p->dash->quit |= *p->run.refusal.text != '\0';
 	p->run.exact = p->dash->live_sim;
 	p->run.tolerant = !p->dash->live_sim;
 	narrate(p);
 	demo_goto(p->dash, last_look(p));
-	if (p->key_waits)
+	if (p->key_waits && !p->dash->quit)
 		presenter_key(p, 1);
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "demo_frames.h"
+#include "fault_refusal.h"
 #include "run_command.h"
 
 enum { LATE_MS = 3000, EFFECT_MS = 200 };
@@ -62,6 +63,7 @@ static void say_awaited(struct demo_run *r)
 		[CONDITION_APPLIED] = " to apply the entry", [CONDITION_BOARD] = "the nodes to reach the expected state",
 		[CONDITION_PICTURE] = "the nodes to reach the expected state",
 		[CONDITION_SENT] = " to send the message", [CONDITION_FLYING] = "a message to be in flight",
+		[CONDITION_THROUGHPUT] = "more replies to the clients", [CONDITION_QUEUE] = " to have a longer queue",
 		[CONDITION_REPLY] = "a reply to the client", [CONDITION_REPLIES] = "replies to the clients",
 		[CONDITION_ERROR] = "an error reply to the client", [CONDITION_SILENCE] = "a client request to time out",
 	};
@@ -444,9 +446,11 @@ bool demo_see(struct demo_run *r, struct source *s, uint64_t seq, int64_t now_ns
 			break;
 		r->seen++;
 		facts_add(&r->facts, s, e);
+		scenario_check_kernel(r->demo, e, &r->refusal);
 		watch_board(r);
 	}
 	if (now_ns > r->facts.now_ns)
 		r->facts.now_ns = now_ns;
+	facts_measure(&r->facts, s, r->seen);
 	return look(r);
 }

@@ -55,6 +55,7 @@ struct demo_run {
 	struct demo_script script; /* owned; the steps so far */
 	struct demo_facts facts;
 	struct demo_marks marks;
+	struct err refusal;   /* set by demo_begin_at if the Docker engine's kernel lacks one of its faults */
 	int (*send)(void *ctx, const char *line); /* to the live run */
 	void *ctx;
 };

@@ -5,6 +5,7 @@
 
 #include "catalogue.h"
 #include "compare.h"
+#include "fault_refusal.h"
 #include "files.h"
 #include "lab_folder.h"
 #include "lab_search.h"
@@ -256,7 +257,8 @@ int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const ch
 	if (!command || !is_bundled(s))
 		add_word(c, xstrdup("--test=none"));
 	add_word(c, xstrdup("--"));
-	return add_node(c, s, command, e);
+	size_t program = c->words_n;
+	return add_node(c, s, command, e) != 0 ? -1 : scenario_check_faults(s, fabric, c->words + program, e);
 }
 
 void demo_cluster_done(struct demo_cluster *c)

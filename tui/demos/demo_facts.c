@@ -21,6 +21,9 @@ void facts_done(struct demo_facts *f)
 	if (f->board)
 		board_done(f->board);
 	free(f->board);
+	if (f->survey)
+		survey_done(f->survey);
+	free(f->survey);
 	for (int i = 0; i < NODES_MAX; i++)
 		buf_done(&f->applied[i]);
 	buf_done(&f->answer);
@@ -142,6 +145,19 @@ void facts_add(struct demo_facts *f, struct source *s, const struct event *e)
 		f->oks += socket_reply_read(e->text, &f->answer);
 	if ((e->kind == EVENT_CALL || e->kind == EVENT_SEND) && lane_is_client(f->lanes, e->src))
 		add_request(f, e);
+	if (e->kind == EVENT_COST && !f->survey) {
+		f->survey = xcalloc(1, sizeof *f->survey);
+		survey_init(f->survey, f->lanes);
+	}
+}
+
+void facts_measure(struct demo_facts *f, struct source *s, uint64_t seq)
+{
+	f->performance = (struct performance){ 0 };
+	if (!f->survey)
+		return;
+	survey_go(f->survey, s, INT64_MAX / 2); /* to the end */
+	performance_measure(&f->performance, f->survey, s, seq, f->now_ns);
 }
 
 /* --- conditions --- */
@@ -229,9 +245,10 @@ static bool has_applied(const struct demo_facts *f, int node, const char *comman
 	return applied;
 }
 
-static bool node_satisfies(const struct demo_facts *f, int node, enum condition_kind kind, const char *text)
+static bool node_satisfies(const struct demo_facts *f, int node, const struct condition *c, const char *text)
 {
-	switch (kind) {
+	switch (c->kind) {
+	case CONDITION_QUEUE: return f->performance.node[node].queue >= c->count;
 	case CONDITION_FOLLOWS: return f->follows[node];
 	case CONDITION_UP: return f->node[node].life != LIFE_DOWN;
 	case CONDITION_SENT: return has_message(f, node, text);
@@ -271,6 +288,7 @@ static bool holds(const struct demo_facts *f, const struct condition *c, const s
 	case CONDITION_LEADS: return leader >= 0 && (nodes & lane_bit(leader));
 	case CONDITION_PICTURE: return picture_has(&f->board->drawing, text);
 	case CONDITION_FLYING: return has_message(f, -1, text);
+	case CONDITION_THROUGHPUT: return f->performance.successes >= c->count;
 	case CONDITION_REPLY: return f->oks > 0 && f->errors == 0 && contains(&f->answer, text);
 	case CONDITION_REPLIES: return f->oks >= c->count;
 	case CONDITION_ERROR: return f->errors > 0;
@@ -278,7 +296,7 @@ static bool holds(const struct demo_facts *f, const struct condition *c, const s
 	default: break;
 	}
 	for (int n = 0; n < f->lanes->nodes; n++)
-		if ((nodes & lane_bit(n)) && !node_satisfies(f, n, c->kind, text))
+		if ((nodes & lane_bit(n)) && !node_satisfies(f, n, c, text))
 			return false;
 	return true;
 }

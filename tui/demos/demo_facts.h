@@ -3,6 +3,7 @@
 #define DLAB_DEMO_FACTS_H
 
 #include "board.h"
+#include "performance.h"
 #include "scenario.h"
 #include "scenario_variables.h"
 #include "source.h"
@@ -58,12 +59,16 @@ struct demo_facts {
 	struct buf unseen;        /* owned; the script's commands that the trace does not have yet, each between newlines */
 	bool in_aside;             /* the latest command is the presenter's */
 	bool is_aside[LANES_MAX];  /* of each client's latest request */
+	struct survey *survey;     /* owned; NULL until a node is slow */
+	struct performance performance;
 	int64_t now_ns;
 };
 
 void facts_init(struct demo_facts *, const struct lanes *);
 void facts_done(struct demo_facts *);
 void facts_add(struct demo_facts *, struct source *, const struct event *);
+/* Updates `performance`, once the events up to `seq` have been added. */
+void facts_measure(struct demo_facts *, struct source *, uint64_t seq);
 /* The script has sent this line to the run. */
 void facts_add_command(struct demo_facts *, const char *line);
 void facts_forget_replies(struct demo_facts *);

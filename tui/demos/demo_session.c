@@ -46,10 +46,11 @@ int session_open(struct demo_session *s, const struct scenario *demo, const stru
 	if (!s->source)
 		return -1;
 	demo_begin(&s->run, demo, queue_line, s);
-	s->ended = sim && !demo_catch_up(s->live, s->source, INT64_MAX);
-	if (sim && !s->ended)
+	s->ended = !demo_catch_up(s->live, s->source, INT64_MAX);
+	if (!s->ended)
 		demo_begin_at(&s->run, s->source);
-	return 0;
+	s->run.exact &= sim;
+	return *s->run.refusal.text ? err_set(e, "%s", s->run.refusal.text) : 0;
 }
 
 void session_interfere(struct demo_session *s, const char *line)
@@ -115,7 +116,7 @@ static void stop_run(struct demo_session *s)
 	s->live = NULL;
 }
 
-/* The run goes on after a command that it refuses, such as a fault that its nodes cannot have. */
+/* The run goes on after a command that it refuses, such as a request to a node that is down. */
 static void warn_of_refusals(struct live *live)
 {
 	static const char mark[] = "dlab run: ";
