@@ -121,11 +121,10 @@ static struct slice take_command_line(struct credential_command *c, struct slice
 
 /* --- streams --- */
 
-/* Prints a line from `shown` on, and returns the beginning of its last secret if that reaches its end. */
-static const char *print_line(struct buf *b, struct slice line, const char *shown, struct slice secret_end,
-	bool *has_secret)
+/* Prints a line from `shown` on, and returns the length of the secret that reaches its end; or 0. */
+static size_t print_line(struct buf *b, struct slice line, const char *shown, struct slice secret_end, bool *has_secret)
 {
-	const char *end = line.s + line.n, *open = NULL;
+	const char *end = line.s + line.n;
 	for (line.n -= secret_end.n;;) {
 		struct slice secret = find_secret(line);
 		if (!secret.n && !(secret = secret_end).n)
@@ -137,14 +136,12 @@ static const char *print_line(struct buf *b, struct slice line, const char *show
 			shown = after;
 		}
 		*has_secret = true;
-		if (after == end) {
-			open = secret.s;
-			break;
-		}
+		if (after == end)
+			return secret.n;
 		line = payload_skip(line, (size_t)(after - line.s));
 	}
 	buf_add(b, shown, shown < end ? (size_t)(end - shown) : 0);
-	return open;
+	return 0;
 }
 
 /* An unfinished line is searched again together with its next piece, so only a line's end changes the command. */
@@ -159,7 +156,7 @@ static bool print_stream(struct buf *b, struct credential_scan *s, struct slice 
 		if (held) {
 			buf_add(&joined, s->line, held);
 			buf_slice(&joined, piece);
-			line = payload_take_line(&(struct slice){ joined.s, joined.n });
+			line = payload_take_line(&(struct slice){ buf_cstr(&joined), held + piece.n });
 		}
 		bool is_argument = s->argument_left > 0;
 		struct credential_command c = s->command;
@@ -169,11 +166,11 @@ static bool print_stream(struct buf *b, struct credential_scan *s, struct slice 
 			c = (struct credential_command){ .arguments = size };
 		struct slice secret_end = is_size ? SLICE("") : take_command_line(&c, line, is_argument);
 		bool is_needed = b->n <= DECODED_TEXT_SIZE || !line_end.n; /* no record has room for more */
-		const char *open = is_needed ? print_line(b, line, line.s + held, secret_end, &has_secret) : NULL;
+		size_t open_secret = is_needed ? print_line(b, line, line.s + held, secret_end, &has_secret) : 0;
 		buf_slice(b, line_end);
 		s->argument_left -= is_argument ? (int64_t)piece.n : 0;
-		if (open && (size_t)(open - line.s) + SECRET_HELD < line.n)
-			line.n = (size_t)(open - line.s) + SECRET_HELD;
+		if (open_secret > SECRET_HELD)
+			line.n -= open_secret - SECRET_HELD;
 		s->held = line.n < sizeof s->line ? line.n : sizeof s->line;
 		memcpy(s->line, line.s + line.n - s->held, s->held);
 		bytes = rest;
