@@ -2,6 +2,7 @@
 
 #include "identity.h"
 #include "platform.h"
+#include "records.h"
 
 #define INCLUDE "include%5B%5D="
 #define DETAILS INCLUDE "submission_history&" INCLUDE "submission_comments&" INCLUDE "user&" INCLUDE "group"
@@ -351,7 +352,7 @@ int canvas_deducts_for_lateness(struct canvas_assignment *a)
 static bool sees_all_sections(struct canvas *c)
 {
 	json_t *own = json_array();
-	get_list(c, course_url(c, "enrollments?user_id=self"), own, &(struct err){ "" });
+	get_list(c, course_url(c, "enrollments?user_id=self"), own, IGNORED_ERROR);
 	bool sees_all = !json_array_size(own) && (c->status == HTTP_OK || c->status == HTTP_NOT_FOUND);
 	for (size_t i = 0; i < json_array_size(own); i++)
 		sees_all |= json_is_false(json_get(json_array_get(own, i), "limit_privileges_to_course_section"));

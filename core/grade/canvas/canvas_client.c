@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "compare.h"
+#include "records.h"
 
 enum { TRIES = 6, TIMEOUT_S = 30, UPLOAD_TIMEOUT_S = 120, REPLY_BYTES = 64 << 20 };
 enum { BACKOFF_US = 100000, WAIT_MAX_S = 300, WAIT_QUIETLY_S = 5 };
@@ -226,7 +227,7 @@ long canvas_send(struct canvas *c, struct canvas_request r)
 json_t *canvas_json(struct canvas *c)
 {
 	bool succeeded = c->status == HTTP_OK || c->status == HTTP_CREATED;
-	return succeeded ? json_read(buf_as_slice(&c->body), &(struct err){ "" }) : NULL;
+	return succeeded ? json_read(buf_as_slice(&c->body), IGNORED_ERROR) : NULL;
 }
 
 const char *canvas_message(struct canvas *c)

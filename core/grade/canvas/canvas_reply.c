@@ -21,7 +21,7 @@ static void add_submission(json_t *submissions, json_t *value)
 
 json_t *canvas_reply_read(struct slice body)
 {
-	json_t *reply = json_read(body, &(struct err){ "" }), *submissions = json_array();
+	json_t *reply = json_read(body, IGNORED_ERROR), *submissions = json_array();
 	const json_t *group = json_get(reply, "all_submissions");
 	add_submission(submissions, reply);
 	for (size_t i = 0; i < json_array_size(group); i++)
@@ -82,7 +82,7 @@ static void add_messages(struct buf *text, json_t *value)
 void canvas_reply_print_error(struct buf *b, struct slice body)
 {
 	static const char *const keys[] = { "errors", "error", "message" };
-	json_t *reply = json_read(body, &(struct err){ "" });
+	json_t *reply = json_read(body, IGNORED_ERROR);
 	struct buf text = BUF_EMPTY;
 	char message[MESSAGE_BYTES];
 	for (size_t i = 0; i < ARRAY_LEN(keys) && !text.n; i++)

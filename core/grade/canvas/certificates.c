@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "files.h"
+#include "records.h"
 #include "workspace.h"
 
 static const char *const system_files[] = {
@@ -24,7 +25,7 @@ void certificates_choose(CURL *curl)
 	for (size_t i = 0; i < ARRAY_LEN(system_files); i++)
 		if (use_if_present(curl, system_files[i]))
 			return;
-	char *home = dlab_home(&(struct err){ "" });
+	char *home = dlab_home(IGNORED_ERROR);
 	char *own = home ? xasprintf("%s/ca-certificates.crt", home) : NULL;
 	if (own)
 		use_if_present(curl, own);

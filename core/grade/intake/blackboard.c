@@ -5,6 +5,7 @@
 #include "encoding.h"
 #include "files.h"
 #include "identity.h"
+#include "records.h"
 
 #define MARKER "_attempt_"
 #define NN "[0-9][0-9]"
@@ -29,7 +30,7 @@ static void read_receipt(struct arena *a, const char *path, json_t *person)
 {
 	struct buf text = BUF_EMPTY;
 	char name[200], login[100];
-	if (file_read(path, RECEIPT_BYTES, &text, &(struct err){ "" }) == 0)
+	if (file_read(path, RECEIPT_BYTES, &text, IGNORED_ERROR) == 0)
 		encoding_to_utf8(&text);
 	char *line = arena_printf(a, "%.*s", (int)strcspn(buf_cstr(&text), "\r\n"), buf_cstr(&text));
 	char *bracket = strrchr(line, '(');

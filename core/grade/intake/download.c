@@ -10,6 +10,7 @@
 #include "identity.h"
 #include "locate.h"
 #include "platform.h"
+#include "records.h"
 
 enum { DOWNLOAD_GB = 16, DOWNLOAD_FILES = 2000000, METADATA_BYTES = 64 << 20, WHO_MAX = 200, WRAPPERS_MAX = 4 };
 
@@ -351,7 +352,7 @@ static int add_archive(const struct reader *r, const char *path, bool only, stru
 	struct unpack_budget budget = { .bytes_max = (int64_t)DOWNLOAD_GB << 30, .files_max = DOWNLOAD_FILES, .skip = "" };
 	const char *private = arena_printf(r->arena, "%s/.download-%zu", r->options->scratch, r->class->n);
 	const char *folder = path_join(r->arena, private, name_of(r, path));
-	tree_remove(private, &(struct err){ "" });
+	tree_remove(private, IGNORED_ERROR);
 	if (folder_make(r->options->scratch, e) != 0 || mkdir(private, 0700) != 0)
 		return err_errno(e, "cannot create %s", private);
 	if (submission_unpack(path, folder, &budget, e) != 0)

@@ -4,6 +4,9 @@
 
 #include "json.h"
 
+/* For a call whose result says enough. */
+#define IGNORED_ERROR (&(struct err){ "" })
+
 /* Whether the field is this text. A missing field is "". */
 static inline bool record_has(const json_t *record, const char *field, const char *text)
 {

@@ -7,6 +7,7 @@
 
 #include "encoding.h"
 #include "files.h"
+#include "records.h"
 #include "starter_kit.h"
 
 enum { SCRIPT_BYTES = 4 << 20 };
@@ -157,7 +158,7 @@ static bool lost_lab_folder(struct intake *in, const json_t *build)
 	if (starter_kit_has_build(in, "rust", "cargo", build))
 		return !cargo_submission_has_package(in);
 	struct buf text = BUF_EMPTY;
-	bool own_makefile = file_read(intake_path(in, "Makefile"), SCRIPT_BYTES, &text, &(struct err){ "" }) == 0 ?
+	bool own_makefile = file_read(intake_path(in, "Makefile"), SCRIPT_BYTES, &text, IGNORED_ERROR) == 0 ?
 		!strstr(buf_cstr(&text), "$(wildcard */*.c)") : intake_find(in, "makefile GNUmakefile") != NULL;
 	buf_done(&text);
 	const char *tool = word_at(build, 0), *target = word_at(build, json_array_size(build) - 1);
@@ -214,7 +215,7 @@ static int repair_text(struct intake *in, const char *file, bool is_program, str
 	const char *path = intake_path(in, file);
 	struct buf text = BUF_EMPTY;
 	bool recoded = false, crlf = false, shebang = false;
-	if (file_read(path, SCRIPT_BYTES, &text, &(struct err){ "" }) == 0 && text.n) {
+	if (file_read(path, SCRIPT_BYTES, &text, IGNORED_ERROR) == 0 && text.n) {
 		recoded = (unsigned char)text.s[0] >= 0xef && encoding_to_utf8(&text);
 		bool plain = !memchr(text.s, '\0', text.n); /* not a script with an archive appended */
 		crlf = plain && remove_carriage_returns(&text);

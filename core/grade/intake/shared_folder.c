@@ -7,6 +7,7 @@
 
 #include "file_list.h"
 #include "files.h"
+#include "records.h"
 
 static bool is_shared(const char *folder, struct stat *st)
 {
@@ -58,6 +59,6 @@ void shared_folder_claim_scratch(const char *scratch)
 	struct file_list entries = file_list_entries(&a, folder);
 	for (size_t i = 0; i < entries.n; i++)
 		if (shared_folder_is_left_scratch(path_join(&a, folder, entries.path[i])))
-			tree_remove(path_join(&a, folder, entries.path[i]), &(struct err){ "" });
+			tree_remove(path_join(&a, folder, entries.path[i]), IGNORED_ERROR);
 	arena_done(&a);
 }

@@ -5,6 +5,7 @@
 
 #include "files.h"
 #include "language_table.h"
+#include "records.h"
 #include "subprocess.h"
 #include "workspace.h"
 
@@ -19,7 +20,7 @@ static int make_workspace(const char *folder, const char *language, const char *
 
 int starter_kit_make(const char *folder, const char *course, struct err *e)
 {
-	tree_remove(folder, &(struct err){ "" });
+	tree_remove(folder, IGNORED_ERROR);
 	int rc = folder_make(folder, e);
 	for (size_t i = 0; language_at(i) && rc == 0; i++) {
 		char *workspace = xasprintf("%s/%s", folder, language_at(i)->name);
@@ -32,7 +33,7 @@ int starter_kit_make(const char *folder, const char *course, struct err *e)
 json_t *starter_kit_entry(struct intake *in, const char *language)
 {
 	const char *path = arena_printf(&in->arena, "%s/%s/dlab.json", in->starters, language);
-	json_t *doc = json_read_file(path, WORKSPACE_FILE_MAX, &(struct err){ "" });
+	json_t *doc = json_read_file(path, WORKSPACE_FILE_MAX, IGNORED_ERROR);
 	json_t *entry = json_incref(json_get(json_get(doc, "labs"), in->lab));
 	json_decref(doc);
 	return entry;
@@ -60,7 +61,7 @@ bool starter_kit_has_build(struct intake *in, const char *language, const char *
 bool intake_file_mentions(struct intake *in, const char *file, const char *phrase)
 {
 	struct buf text = BUF_EMPTY;
-	bool found = file_read(intake_path(in, file), SOURCE_BYTES, &text, &(struct err){ "" }) == 0 &&
+	bool found = file_read(intake_path(in, file), SOURCE_BYTES, &text, IGNORED_ERROR) == 0 &&
 		strstr(buf_cstr(&text), phrase);
 	buf_done(&text);
 	return found;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "file_list.h"
+#include "records.h"
 
 enum { YEAR_MIN = 1970, CENTURY = 2000, SHORT_YEAR_MIN = 25, MONTHS = 12, WORD_MAX = 24 };
 
@@ -161,7 +162,7 @@ bool timestamp_parse(const char *text, struct timestamp *out)
 {
 	struct written_time w = { 0 };
 	int64_t clock_s = 0;
-	if (parse(text, 0, &w, &clock_s, &(struct err){ "" }) != 0)
+	if (parse(text, 0, &w, &clock_s, IGNORED_ERROR) != 0)
 		return false;
 	*out = (struct timestamp){ clock_s - w.offset_s, w.has_offset };
 	return true;

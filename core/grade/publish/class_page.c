@@ -11,6 +11,7 @@
 #include "grade_html.h"
 #include "grader.h"
 #include "identity.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 #include "student_pages.h"
@@ -211,7 +212,7 @@ static void add_warnings(struct buf *b, const struct class_results *r, const jso
 	const char *text, *key;
 	for (size_t i = 0; (text = json_string_value(json_array_get(warnings, i))); i++) {
 		const struct slice name = quoted_part(text);
-		key = arena_printf(&r->term->arena, "%.*s%s", (int)(name.s - text), text, name.s + name.n);
+		key = semester_printf(r->term, "%.*s%s", (int)(name.s - text), text, name.s + name.n);
 		add_to_group(groups, key, text);
 	}
 	buf_str(b, json_object_size(groups) ? "<h2>Warnings</h2>\n<ul class=\"warnings\">\n" : "");
@@ -270,7 +271,7 @@ static void add_interview_link(struct buf *b, struct view *v, const char *folder
 	const char *digest = json_text(counted->entry, "digest"), *path = arena_printf(&v->arena,
 		"%s/" HIDDEN_FOLDER "/%s/" INTERVIEW_FOLDER "/%s/" INTERVIEW_DIGEST, folder, counted->who, v->lab->name);
 	struct buf asked = BUF_EMPTY;
-	if (file_read(path, DIGEST_BYTES_MAX, &asked, &(struct err){ "" }) == 0) {
+	if (file_read(path, DIGEST_BYTES_MAX, &asked, IGNORED_ERROR) == 0) {
 		bool is_same = strncmp(buf_cstr(&asked), digest, strcspn(digest, "+")) == 0;
 		add_hidden_link(b, folder, counted->who, INTERVIEW_SHEET,
 			is_same ? "interview sheet" : "interview sheet about a different attempt");
@@ -429,7 +430,7 @@ static void add_links(struct buf *b, const struct class_results *r, const char *
 	struct file_list names)
 {
 	for (size_t i = 0; i < names.n; i++) {
-		const char *name = arena_printf(&r->term->arena, "%s%s", prefix, names.path[i]);
+		const char *name = semester_printf(r->term, "%s%s", prefix, names.path[i]);
 		if (file_exists_in(r->term->ledger.folder, name))
 			grade_html(b, "%s <a href=\"%u\">%s</a>", i ? "," : purpose, name, name);
 	}
@@ -459,7 +460,7 @@ int class_page_write(const struct class_results *r, const json_t *warnings, cons
 	int rc = add_views(&body, r, folder, e);
 	if (rc == 0) {
 		const char *text = buf_cstr(&body);
-		const char *nonce = arena_printf(&t->arena, "%016llx", (unsigned long long)hash_bytes(0, text, body.n));
+		const char *nonce = semester_printf(t, "%016llx", (unsigned long long)hash_bytes(0, text, body.n));
 		grade_html_begin(&page, "Grades", t->course ? t->course->title : NULL, nonce);
 		buf_printf(&page, "<style>%s</style>\n%s<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n", CLASS_PAGE_CSS,
 			text, nonce, CLASS_PAGE_SCRIPT);

@@ -27,8 +27,8 @@ const struct attempt *student_shown_attempt(const struct student_lab *s)
 const char *student_platform_score(struct semester *t, size_t lab, const struct student_lab *s)
 {
 	const char *cell = person_get(s->roster_row, "grade");
-	cell = json_get_string(s->roster_row, arena_printf(&t->arena, ROSTER_SCORE "%s", t->lab[lab].name), cell);
-	cell = json_get_string(s->roster_row, arena_printf(&t->arena, ROSTER_ENTERED "%s", t->lab[lab].name), cell);
+	cell = json_get_string(s->roster_row, semester_printf(t, ROSTER_SCORE "%s", t->lab[lab].name), cell);
+	cell = json_get_string(s->roster_row, semester_printf(t, ROSTER_ENTERED "%s", t->lab[lab].name), cell);
 	return !s->attempts_n && !s->scored && csv_decimal(cell) > 0 ? cell : NULL;
 }
 
@@ -305,7 +305,7 @@ static const char *shown_entry(const struct student_result *row, size_t lab)
 /* As look_similar takes them. */
 static json_t *shown_entries(struct class_results *r, size_t lab)
 {
-	json_t *entries = semester_own(r->term, json_object());
+	json_t *entries = semester_object(r->term);
 	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
 		const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);
 		if (!a)

@@ -46,14 +46,14 @@ static const struct attempt *naming_attempt(const struct semester *t, const stru
 /* The name is also that of a folder. */
 static const char *unique_name(struct semester *t, const struct student *s, const struct attempt *a, json_t *taken)
 {
-	char *label = arena_printf(&t->arena, "%s", semester_student_label(t, s));
+	char *label = semester_printf(t, "%s", semester_student_label(t, s));
 	for (char *slash; (slash = strchr(label, '/'));)
 		*slash = '-';
 	const char *base = a && !json_get(taken, a->who) ? a->who :
 		*label && *label != '.' && strlen(label) <= NAME_BYTES_MAX ? label : "student";
 	const char *name = base;
 	for (int n = 2; json_get(taken, name); n++)
-		name = arena_printf(&t->arena, "%s (%d)", base, n);
+		name = semester_printf(t, "%s (%d)", base, n);
 	keys_add(taken, name);
 	return name;
 }
@@ -120,7 +120,7 @@ static int by_name(const void *a, const void *b)
 void class_rows_find(struct class_results *r)
 {
 	struct semester *t = r->term;
-	json_t *taken = semester_own(t, json_object());
+	json_t *taken = semester_object(t);
 	r->student = arena_alloc(&r->arena, (t->students_n + 1) * sizeof *r->student);
 	r->row_of = (struct student_result **)arena_zero(&r->arena, (t->students_n + 1) * sizeof *r->row_of);
 	r->withheld = arena_zero(&r->arena, (t->students_n + 1) * sizeof *r->withheld);
@@ -151,7 +151,7 @@ static const char *name_in_lab(struct semester *t, const struct student_result *
 	const char *names = semester_student_label(t, row->student);
 	for (size_t i = 0; i < row->members_n; i++)
 		if (&t->student[row->member[i]] != row->student)
-			names = arena_printf(&t->arena, "%s and %s", names, semester_student_label(t, &t->student[row->member[i]]));
+			names = semester_printf(t, "%s and %s", names, semester_student_label(t, &t->student[row->member[i]]));
 	return names;
 }
 

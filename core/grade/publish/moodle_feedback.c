@@ -72,7 +72,7 @@ static bool shares_page(const struct class_results *r, const struct student_resu
 	bool written = rows[1] && student_recipient(r, rows[1], rows[1]->members_n - 1); /* no member is held back */
 	for (size_t i = 0; written && rows[1] != row && i < ARRAY_LEN(rows); i++) {
 		struct buf page = BUF_EMPTY;
-		written = student_feedback_page(r, rows[i], title, &page, &versions[i], &(struct err){ "" }) == 0;
+		written = student_feedback_page(r, rows[i], title, &page, &versions[i], IGNORED_ERROR) == 0;
 		buf_done(&page);
 	}
 	return written && versions[0] == versions[1];
@@ -84,7 +84,7 @@ static int add_group_page(struct feedback *f, const struct student_result *row, 
 	const char *group = person_get(row->student->lab[lab].roster_row, "group");
 	const json_t *submitter = submitter_of(row->student, lab);
 	const char *number = person_get(submitter, "moodle_id"), *problem = NULL;
-	json_t *title = semester_own(t, json_object());
+	json_t *title = semester_object(t);
 	if (!*group || json_get(f->groups, group)) /* without a group, the roster's warning names the student */
 		return 0;
 	keys_add(f->groups, group);
@@ -127,7 +127,7 @@ static int add_row(struct feedback *f, const struct student_result *row, size_t 
 
 static int write_archive(const struct class_results *r, const char *path, json_t *warnings, struct err *e)
 {
-	struct feedback f = { .results = r, .arena = &r->term->arena, .groups = semester_own(r->term, json_object()),
+	struct feedback f = { .results = r, .arena = &r->term->arena, .groups = semester_object(r->term),
 		.warnings = warnings };
 	size_t lab = group_lab(r->term);
 	int rc = 0;

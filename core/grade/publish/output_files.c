@@ -6,6 +6,7 @@
 #include "assignments.h"
 #include "files.h"
 #include "identity.h"
+#include "records.h"
 #include "student_pages.h"
 
 enum { FILE_BYTES = 1 << 30 };
@@ -17,7 +18,7 @@ enum { FILE_BYTES = 1 << 30 };
 static json_t *hash_of(const char *path)
 {
 	struct buf text = BUF_EMPTY;
-	json_t *hash = file_read(path, FILE_BYTES, &text, &(struct err){ "" }) != 0 ? NULL :
+	json_t *hash = file_read(path, FILE_BYTES, &text, IGNORED_ERROR) != 0 ? NULL :
 		json_sprintf("%llx", (unsigned long long)hash_bytes(0, text.s, text.n));
 	buf_done(&text);
 	return hash;
@@ -68,8 +69,8 @@ int output_files_release(const struct ledger *l, const char *was_read, bool with
 /* Each of the names follows the prefix. */
 static void add_hashes(json_t *hashes, struct semester *t, const char *prefix, const char *names)
 {
-	for (char *rest = arena_printf(&t->arena, "%s", names); rest;) {
-		const char *name = arena_printf(&t->arena, "%s%s", prefix, strsep(&rest, " "));
+	for (char *rest = semester_printf(t, "%s", names); rest;) {
+		const char *name = semester_printf(t, "%s%s", prefix, strsep(&rest, " "));
 		json_object_set_new(hashes, name, hash_of(path_join(&t->arena, t->ledger.folder, name)));
 	}
 }
@@ -84,8 +85,8 @@ int output_files_record(struct class_results *r, struct err *e)
 		add_hashes(hashes, t, "moodle", r->imports.path[i]);
 	}
 	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
-		add_hashes(hashes, t, arena_printf(&t->arena, "students/%s/", row->who), STUDENT_FILES);
-		add_hashes(hashes, t, arena_printf(&t->arena, HIDDEN_FOLDER "/%s/", row->who), "index.html");
+		add_hashes(hashes, t, semester_printf(t, "students/%s/", row->who), STUDENT_FILES);
+		add_hashes(hashes, t, semester_printf(t, HIDDEN_FOLDER "/%s/", row->who), "index.html");
 	}
 	return ledger_put_fact(&t->ledger, FACT_LOCAL, FACT_WRITTEN, hashes, e);
 }

@@ -1,6 +1,7 @@
 #include "pending_entries.h"
 
 #include "grade_runs.h"
+#include "records.h"
 
 #define SELECT_ENTRIES "SELECT x.id, who, lab, shard, " \
 	"coalesce(json_extract(facts, '$.people'), json_extract(facts, '$.identity.people'), '[]') AS people"
@@ -66,7 +67,7 @@ int64_t pending_entries_continued_by(const struct ledger *l, const json_t *run)
 	if (!grade_run_is_interrupted(run))
 		return 0;
 	json_t *rows = gradebook_select(l->book, CONTINUED_BY, SQL_TEXTS(json_text(run, "id")),
-		&(struct err){ "" });
+		IGNORED_ERROR);
 	int64_t number = json_get_int(json_array_get(rows, 0), "number", 0);
 	json_decref(rows);
 	return number;

@@ -7,6 +7,7 @@
 #include "forms.h"
 #include "grade_runs.h"
 #include "identity.h"
+#include "records.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
@@ -17,7 +18,7 @@
 
 static const char *number_text(struct semester *t, double points)
 {
-	return arena_printf(&t->arena, "%.9g", grade_round(points));
+	return semester_printf(t, "%.9g", grade_round(points));
 }
 
 static const char *score_text(struct semester *t, const struct student_lab *s)
@@ -29,7 +30,7 @@ static const char *score_text(struct semester *t, const struct student_lab *s)
 
 static bool is_ungraded(const json_t *reported)
 {
-	return strcmp(json_text(reported, "points"), NOT_GRADED) == 0;
+	return record_has(reported, "points", NOT_GRADED);
 }
 
 /* Owned. All values are strings, so that they compare equal after they were stored. */
@@ -54,7 +55,7 @@ static json_t *basis_of(struct semester *t, const struct student_lab *s)
 
 static bool differs(const json_t *before, const json_t *now, const char *key)
 {
-	return strcmp(json_text(before, key), json_text(now, key)) != 0;
+	return !record_has(before, key, json_text(now, key));
 }
 
 static struct buf *next_reason(struct buf *b)
@@ -177,7 +178,7 @@ static void add_lost_row(struct semester *t, const struct student *s, const json
 	json_t *person = semester_own(t, json_copy(s->person));
 	json_object_set(person, "row", json_get(lost, "person"));
 	add_change(changes, json_text(lost, "person"), person, json_text(lost, "lab"), json_text(lost, "points"), "",
-		arena_printf(&t->arena, "this row cannot be kept, because an older dlab stored it and \"%s\" for one student, "
+		semester_printf(t, "this row cannot be kept, because an older dlab stored it and \"%s\" for one student, "
 		"%s. If they are namesakes, undo the run that graded %s, and grade its download again",
 		json_text(kept, "person"), semester_student_label(t, s), json_text(lost, "lab")));
 }
@@ -216,7 +217,7 @@ static void place_score(struct semester *t, json_t *row, json_t **reported, json
 		return;
 	}
 	json_t **slot = &reported[at * t->labs_n + lab];
-	if (!*slot || strcmp(json_text(*slot, "points"), score_text(t, &t->student[at].lab[lab])) == 0)
+	if (!*slot || record_has(*slot, "points", score_text(t, &t->student[at].lab[lab])))
 		*slot = row;
 }
 
@@ -270,7 +271,7 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 
 static json_t *compare(struct semester *t, bool strict, struct err *e)
 {
-	const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
+	const json_t *local = semester_facts(t, FACT_LOCAL, e);
 	json_t *rows = local ? gradebook_select(t->ledger.book, "SELECT * FROM scores", NULL, 0, e) : NULL;
 	json_t **reported = (json_t **)arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *reported);
 	json_t *changes = rows ? semester_own(t, json_array()) : NULL;
@@ -327,13 +328,13 @@ json_t *score_changes_log(struct semester *t, struct err *e)
 
 json_t *score_changes_mark_held(struct semester *t, const json_t *changes)
 {
-	json_t *marked = semester_own(t, json_deep_copy(changes)), *seen = semester_own(t, json_object());
+	json_t *marked = semester_own(t, json_deep_copy(changes)), *seen = semester_object(t);
 	for (size_t i = json_array_size(marked); i-- > 0;) {
 		json_t *change = json_array_get(marked, i);
 		if (json_is_string(json_get(change, "person")))
 			ledger_parse_member(change, "person");
 		const struct student_lab *s = semester_find_work(t, change);
-		const char *key = s && s->hold_codes ? arena_printf(&t->arena, "%p", (const void *)s) : NULL;
+		const char *key = s && s->hold_codes ? semester_printf(t, "%p", (const void *)s) : NULL;
 		if (!key || json_get(seen, key))
 			continue;
 		json_object_set_new(seen, key, json_true());

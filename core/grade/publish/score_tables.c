@@ -92,7 +92,7 @@ static const char *held_cell(const struct class_results *r, const struct student
 	for (size_t i = 0; i < r->labs_n; i++) {
 		const struct student_lab *held = student_held_work(r, s, r->lab[i]);
 		if (held)
-			cell = arena_printf(&r->term->arena, "%s%s%s %.9g (%s)", cell, *cell ? "; " : "", r->lab[i],
+			cell = semester_printf(r->term, "%s%s%s %.9g (%s)", cell, *cell ? "; " : "", r->lab[i],
 				grade_round(held->points), held->hold_codes);
 	}
 	return cell;
@@ -253,7 +253,7 @@ static int write_table(struct table t, void (*make)(struct table *), const char 
 	struct semester *term = t.class->term;
 	if (t.labs)
 		make(&t);
-	return forms_write(term->ledger.folder, arena_printf(&term->arena, "%s%s", name, suffix), &t.text, e);
+	return forms_write(term->ledger.folder, semester_printf(term, "%s%s", name, suffix), &t.text, e);
 }
 
 static int write_imports(struct table t, const char *suffix, struct err *e)

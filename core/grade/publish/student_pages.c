@@ -198,7 +198,7 @@ int student_feedback_page(const struct class_results *r, const struct student_re
 static int remove_outdated(struct semester *t, json_t *names, struct err *e)
 {
 	json_t *local = semester_facts(t, FACT_LOCAL, e);
-	json_t *former = semester_own(t, json_object()), *value;
+	json_t *former = semester_object(t), *value;
 	const char *name;
 	json_object_update(former, json_get(local, "pages"));
 	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
@@ -211,7 +211,7 @@ static int remove_outdated(struct semester *t, json_t *names, struct err *e)
 
 int student_pages_write(const struct class_results *r, struct err *e)
 {
-	json_t *names = semester_own(r->term, json_object());
+	json_t *names = semester_object(r->term);
 	for (size_t i = 0; i < r->n; i++)
 		keys_add(names, r->student[i].who);
 	int rc = remove_outdated(r->term, names, e);

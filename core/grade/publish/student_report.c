@@ -15,6 +15,7 @@
 #include "lab_folder.h"
 #include "lab_tests.h"
 #include "phase_log.h"
+#include "records.h"
 #include "rubric.h"
 
 static void add_subject(void *facts, const char *about, const char *text)
@@ -255,7 +256,7 @@ static void add_replay(struct buf *b, const struct student_report *r, const stru
 	size_t room = r->replay_room ? *r->replay_room : 0;
 	if (!r->replay_room && file_exists(path)) {
 		grade_html(b, "<dt>Replay</dt><dd><a href=\"%u-%u.html\">Watch this run</a></dd>\n", g->lab, g->test);
-	} else if (room && file_read(path, room, &replay, &(struct err){ "" }) == 0) {
+	} else if (room && file_read(path, room, &replay, IGNORED_ERROR) == 0) {
 		*r->replay_room -= replay.n;
 		grade_html(b, "<dt>Replay</dt><dd><a download=\"%s-%s.html\" href=\"data:text/html;base64,", g->lab, g->test);
 		buf_base64(b, buf_as_slice(&replay));

@@ -82,7 +82,7 @@ struct tally {
 
 static struct tally count_lab(struct semester *t, const char *lab, bool (*same)(const json_t *, const json_t *))
 {
-	json_t *earlier = semester_own(t, json_object()), *entry;
+	json_t *earlier = semester_object(t), *entry;
 	struct tally n = { 0 };
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
 		const char *who = json_text(entry, "who");
@@ -109,9 +109,9 @@ static struct tally count_lab(struct semester *t, const char *lab, bool (*same)(
 static const char *doubt_from_history(struct semester *t, const char *lab, struct tally n)
 {
 	if (2 * n.elsewhere > n.n)
-		return arena_printf(&t->arena, "this looks like the download for %s, not %s: %zu of its %zu submissions were "
+		return semester_printf(t, "this looks like the download for %s, not %s: %zu of its %zu submissions were "
 			"graded for %s", n.other_lab, lab, n.elsewhere, n.n, n.other_lab);
-	return !n.older ? NULL : arena_printf(&t->arena, "this looks like an old download: for %zu of its %zu submissions, "
+	return !n.older ? NULL : semester_printf(t, "this looks like an old download: for %zu of its %zu submissions, "
 		"%s has a later upload, which it would replace", n.older, n.n, lab);
 }
 
@@ -129,7 +129,7 @@ static const char *doubt_from_name(struct semester *t, const char *name, const s
 		if (lab->named && (mentions(name, lab->name) || strcmp(lab->assignment->lab->id, other->name) == 0))
 			return NULL;
 	return mentions(name, other->name) ?
-		arena_printf(&t->arena, "by its name, %s is the download for %s", name, other->name) : NULL;
+		semester_printf(t, "by its name, %s is the download for %s", name, other->name) : NULL;
 }
 
 /* A platform's times belong to one assignment, so they would make the work late for one that was due earlier. */
@@ -141,7 +141,7 @@ static const char *doubt_from_due_dates(struct semester *t)
 		if (!a->current || !a->time || !own->due.at_s)
 			continue;
 		if (first && first->due.at_s != own->due.at_s)
-			return arena_printf(&t->arena, "this download has the times of one assignment, but --labs names %s and %s, "
+			return semester_printf(t, "this download has the times of one assignment, but --labs names %s and %s, "
 				"which have different due dates", first->name, own->name);
 		first = own;
 	}

@@ -16,8 +16,8 @@
 /* Rosters that releases up to 0.10.0 stored have only the cell of Canvas's gradebook. */
 static const char *platform_excuse(struct semester *t, size_t lab, const json_t *row)
 {
-	const char *cell = person_get(row, arena_printf(&t->arena, ROSTER_SCORE "%s", t->lab[lab].name));
-	const char *excuse = json_get_string(row, arena_printf(&t->arena, ROSTER_EXCUSED "%s", t->lab[lab].name),
+	const char *cell = person_get(row, semester_printf(t, ROSTER_SCORE "%s", t->lab[lab].name));
+	const char *excuse = json_get_string(row, semester_printf(t, ROSTER_EXCUSED "%s", t->lab[lab].name),
 		strcasecmp(cell, "EX") == 0 ? cell : "");
 	if (strcmp(excuse, ROSTER_NOT_ASSIGNED) == 0)
 		return "Canvas does not assign it to them, or they have left the course";
@@ -52,7 +52,7 @@ static void excuse_after_leaving(struct semester *t, struct student *student)
 	for (struct student_lab *s = student->lab; s < student->lab + t->labs_n; s++) {
 		rows = rows ? rows : json_get(s->adjustments, "left");
 		if (rows && !s->adjustments)
-			s->adjustments = semester_own(t, json_object());
+			s->adjustments = semester_object(t);
 		json_object_set(s->adjustments, "excused", rows);
 	}
 }
@@ -73,7 +73,7 @@ static bool has_passed(const struct assignment *a, const struct course_time *due
 /* Maps each team to the position of its member with the latest due date. */
 static const json_t *find_longest_extensions(struct semester *t, size_t lab)
 {
-	json_t *longest = semester_own(t, json_object());
+	json_t *longest = semester_object(t);
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct student_lab *s = &t->student[i].lab[lab];
 		if (!s->team)
@@ -147,7 +147,7 @@ bool absence_suspends_zero(const struct student_lab *s)
 const char *absence_due_text(struct semester *t, size_t lab, const struct student_lab *s)
 {
 	bool has_grace = t->lab[lab].assignment->late.grace_s > 0;
-	return arena_printf(&t->arena, "%s%s", s->due_at.text, has_grace ? " plus the grace period" : "");
+	return semester_printf(t, "%s%s", s->due_at.text, has_grace ? " plus the grace period" : "");
 }
 
 bool absence_prevents_score(const struct semester *t, size_t lab, const struct student_lab *s)

@@ -8,6 +8,7 @@
 #include "decisions.h"
 #include "file_list.h"
 #include "identity.h"
+#include "records.h"
 #include "registry.h"
 #include "roster.h"
 #include "rubric.h"
@@ -126,7 +127,7 @@ static int check_item(const struct semester_lab *lab, const json_t *row, struct 
 static json_t *tests_of(struct semester *t, size_t lab, struct err *e)
 {
 	const struct semester_lab *l = &t->lab[lab];
-	json_t *tests = semester_own(t, json_object());
+	json_t *tests = semester_object(t);
 	const struct attempt *a = t->attempt;
 	struct grade *g = NULL;
 	for (size_t i = 0; l->assignment && i < l->assignment->tests_n; i++) {
@@ -188,7 +189,7 @@ static bool conflicts(const json_t *fact, const json_t *row)
 /* Here and below, `s` is NULL for everyone. */
 static const char *key_of(struct semester *t, size_t lab, const struct student *s, const char *item)
 {
-	return arena_printf(&t->arena, "%s %s %s", t->lab[lab].name, item, s ? semester_student_label(t, s) : "*");
+	return semester_printf(t, "%s %s %s", t->lab[lab].name, item, s ? semester_student_label(t, s) : "*");
 }
 
 /* `facts` are those of the file so far. */
@@ -296,7 +297,7 @@ int adjustments_store(struct semester *t, const json_t *rows, const char *path, 
 {
 	if (!json_array_size(rows))
 		return 0;
-	json_t *names = semester_own(t, json_object()), *facts = semester_own(t, json_object()), *row;
+	json_t *names = semester_object(t), *facts = semester_object(t), *row;
 	json_t *found[SEMESTER_LABS_MAX] = { NULL };
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
 		json_object_set(names, json_text(row, "student"), row);
@@ -339,7 +340,7 @@ static void load_for_student(struct semester *t, size_t lab, json_t *fact)
 static void give_to_unnamed_members(struct semester *t, const struct attempt *a, json_t *fact)
 {
 	const char *item = json_text(fact, "item");
-	size_t listed = json_array_size(json_get(json_get(a->entry, "facts"), "people"));
+	size_t listed = json_array_size(entry_fact(a->entry, "people"));
 	for (size_t i = listed ? listed : 1; i < a->members_n; i++) {
 		struct student_lab *teammate = &t->student[a->member[i]].lab[a->lab];
 		if (item_is_additive(item))
@@ -382,7 +383,7 @@ int adjustments_load(struct semester *t, struct err *e)
 		void (*load)(struct semester *, size_t lab, json_t *fact);
 		bool is_for_everyone;
 	} passes[] = { { load_for_student, false }, { load_for_teammates, false }, { load_for_everyone, true } };
-	json_t *facts = semester_own(t, ledger_facts(&t->ledger, FACT_DECISION, e)), *fact;
+	json_t *facts = semester_facts(t, FACT_DECISION, e), *fact;
 	const char *key;
 	for (size_t i = 0; i < ARRAY_LEN(passes); i++)
 		json_object_foreach(facts, key, fact) {
@@ -443,7 +444,7 @@ double adjustments_apply(struct semester *t, size_t lab, const struct student_la
 		points += add_grade(grades, name, "adjustment", points_of(row), 0, json_text(row, "reason"));
 	row = adjustment_of(s, "score");
 	if (row)
-		add_grade(grades, name, "score", points_of(row) - points, 0, arena_printf(&t->arena,
+		add_grade(grades, name, "score", points_of(row) - points, 0, semester_printf(t,
 			"the score is set to %g: %s", points_of(row), json_text(row, "reason")));
 	else if (points < 0)
 		add_grade(grades, name, "score", -points, 0, "a score is never below 0");
@@ -464,7 +465,7 @@ const char *adjustment_text(struct semester *t, const char *item, const json_t *
 		}
 		buf_printf(&b, " (%s)", json_text(row, "reason"));
 	}
-	const char *text = arena_printf(&t->arena, "%s", buf_cstr(&b));
+	const char *text = semester_printf(t, "%s", buf_cstr(&b));
 	buf_done(&b);
 	return text;
 }

@@ -8,6 +8,7 @@
 #include "grade_runs.h"
 #include "identity.h"
 #include "person_name.h"
+#include "records.h"
 #include "workspace.h"
 
 #define ADDITIVE "adjustment"
@@ -21,7 +22,7 @@ bool item_is_additive(const char *item)
 
 static const char *subject_of(struct semester *t, const char *item, const char *reason)
 {
-	return item_is_additive(item) ? arena_printf(&t->arena, ADDITIVE " %s", reason) : item;
+	return item_is_additive(item) ? semester_printf(t, ADDITIVE " %s", reason) : item;
 }
 
 json_t *decision_about(struct semester *t, const struct student_lab *s, const char *item, const char *reason)
@@ -47,7 +48,7 @@ const char *decision_text(struct semester *t, const json_t *decision)
 
 bool decision_is_new(const struct semester *t, const json_t *decision)
 {
-	return *t->ledger.run && strcmp(json_text(json_get(decision, "entry"), "run"), t->ledger.run) == 0;
+	return *t->ledger.run && record_has(json_get(decision, "entry"), "run", t->ledger.run);
 }
 
 bool entry_follows(const json_t *entry, const json_t *decision)
@@ -61,7 +62,7 @@ static json_t *find_reason(const json_t *rows, const char *reason)
 {
 	json_t *row;
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
-		if (strcmp(json_text(row, "reason"), reason) == 0)
+		if (record_has(row, "reason", reason))
 			break;
 	return row;
 }
@@ -127,9 +128,9 @@ void decision_apply(struct semester *t, struct student_lab *s, json_t *fact)
 	const char *item = json_text(fact, "item");
 	json_t *rows = json_get(fact, "rows");
 	if (!s->decisions) {
-		s->decisions = semester_own(t, json_object());
-		s->adjustments = semester_own(t, json_object());
-		s->withdrawals = semester_own(t, json_object());
+		s->decisions = semester_object(t);
+		s->adjustments = semester_object(t);
+		s->withdrawals = semester_object(t);
 	}
 	if (item_is_additive(item)) {
 		if (json_get(fact, "subject"))
@@ -251,7 +252,7 @@ struct group {
 static const char *group_id(struct semester *t, const json_t *about)
 {
 	json_t *person = json_get(about, "person");
-	return arena_printf(&t->arena, "%s %s %zu", json_text(about, "lab"), json_text(about, "item"),
+	return semester_printf(t, "%s %s %zu", json_text(about, "lab"), json_text(about, "item"),
 		person ? person_index_find(&t->index, person) : t->students_n);
 }
 
@@ -358,7 +359,7 @@ static int refuse_withdrawal(const struct group *g, const char *reason, bool is_
 {
 	struct semester *t = g->file->term;
 	const json_t *rows = counting_rows(g), *row;
-	const char *problem = arena_printf(&t->arena, "%s has no %s \"%s\" to withdraw%s%s", g->label, g->item, reason,
+	const char *problem = semester_printf(t, "%s has no %s \"%s\" to withdraw%s%s", g->label, g->item, reason,
 		rows ? "; give the reason in " : "", adjustment_text(t, g->item, rows));
 	for (size_t i = 0; !is_repeat && (row = json_array_get(rows, i)); i++)
 		if (is_unlisted(g, row))
@@ -371,7 +372,7 @@ static int refuse_withdrawal(const struct group *g, const char *reason, bool is_
 static bool is_of_other_source(const struct group *g, const json_t *decision)
 {
 	const struct file *f = g->file;
-	return semester_find_work(f->term, decision) == g->in && (strcmp(json_text(decision, "file"), f->id) != 0 ||
+	return semester_find_work(f->term, decision) == g->in && (!record_has(decision, "file", f->id) ||
 		!json_equal(json_get(json_get(decision, "entry"), "author"), f->author));
 }
 
@@ -393,7 +394,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 	if (is_withdrawal && !is_known && !withdraws(reason, counting))
 		return refuse_withdrawal(g, reason, is_repeat, e);
 	if (is_repeat && !is_known) {
-		decisions_warn_of_skipped(t, g->lab, arena_printf(&t->arena, "%s of %s (%s) in %s", g->item, g->label, reason,
+		decisions_warn_of_skipped(t, g->lab, semester_printf(t, "%s of %s (%s) in %s", g->item, g->label, reason,
 			g->file->path));
 		return 0;
 	}
@@ -410,7 +411,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 		bool scored_alone = json_number_value(former_points) != 0 && !json_get(current, "needs_work");
 		if (!is_zero && !scored_alone)
 			json_object_set_new(fact, "needs_work", json_true());
-		key = arena_printf(&t->arena, "%s for %s", key, ledger_hash(&t->arena, reason));
+		key = semester_printf(t, "%s for %s", key, ledger_hash(&t->arena, reason));
 	}
 	if (points && former_points && !json_equal(points, former_points) && is_of_other_source(g, current) &&
 	    dispute_raise(t, subject_of(t, g->item, reason), current, fact, e) != 0)
@@ -434,7 +435,7 @@ static int store_group(const struct group *g, struct err *e)
 				"it, set its points to \"withdrawn\"", g->lab, json_text(row, "reason"), g->label, g->file->path);
 	json_t *fact = new_fact(g, g->file->id);
 	json_object_set_new(fact, "given", hash_rows(t, json_get(g->about, "rows")));
-	const char *key = arena_printf(&t->arena, "%s in %s", g->key, g->file->id);
+	const char *key = semester_printf(t, "%s in %s", g->key, g->file->id);
 	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
 }
 
@@ -459,8 +460,8 @@ static void find_old_history(const struct file *f, const json_t *run)
 {
 	struct semester *t = f->term;
 	char *path = command_quote(f->path);
-	bool had_file = strstr(arena_printf(&t->arena, "%s ", json_text(run, "command")),
-		arena_printf(&t->arena, "--adjust %s ", path));
+	bool had_file = strstr(semester_printf(t, "%s ", json_text(run, "command")),
+		semester_printf(t, "--adjust %s ", path));
 	const json_t *facts = json_get(json_get(run, "inputs"), "facts"), *fact;
 	free(path);
 	for (size_t i = 0; had_file && grade_run_counts(run) && (fact = json_array_get(facts, i)); i++) {
@@ -478,7 +479,7 @@ static void find_history(const struct file *f, json_t *groups)
 	const char *key;
 	json_t *value, *row;
 	json_object_foreach(f->stored, key, value)
-		if (json_get(value, "given") && strcmp(json_text(value, "file"), f->id) == 0)
+		if (json_get(value, "given") && record_has(value, "file", f->id))
 			json_object_set(f->given, group_id(f->term, value), json_get(value, "given"));
 	json_object_foreach(groups, key, value) {
 		const struct group g = group_of(f, key, value);
@@ -511,9 +512,9 @@ int decisions_store(struct semester *t, json_t *groups, const char *path, struct
 {
 	const json_t *runs = semester_own(t, grade_runs(&t->ledger, e)); /* the current one is the last */
 	const struct file f = { .term = t, .path = path, .id = decisions_file_id(&t->arena, path),
-		.stored = semester_own(t, ledger_facts(&t->ledger, FACT_DECISION, e)),
+		.stored = semester_facts(t, FACT_DECISION, e),
 		.author = json_get(json_array_get(runs, json_array_size(runs) - 1), "author"),
-		.given = semester_own(t, json_object()), .originals = semester_own(t, json_object()) };
+		.given = semester_object(t), .originals = semester_object(t) };
 	const char *key;
 	json_t *about;
 	if (!f.stored || !runs)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "grade_runs.h"
+#include "records.h"
 #include "semester_attempts.h"
 
 /* The lateness of the attempt that counts, and what its tests earned. No decision has these subjects. */
@@ -28,7 +29,7 @@ static json_t *add_decision(struct semester *t, json_t *all, const char *subject
 /* The term owns the result. */
 static json_t *fingerprints(struct semester *t, const struct student_lab *s, bool by_file)
 {
-	json_t *all = semester_own(t, json_object()), *decision;
+	json_t *all = semester_object(t), *decision;
 	const char *subject;
 	json_object_foreach(s->decisions, subject, decision)
 		add_decision(t, all, subject, decision, by_file);
@@ -73,12 +74,12 @@ static bool is_confirmed(struct semester *t, const json_t *state)
 {
 	return json_array_size(semester_own(t, gradebook_select(t->ledger.book, "SELECT 1 FROM facts WHERE kind = '"
 		FACT_CONFIRMED "' AND instr(key, ?1)", SQL_TEXTS(ledger_hash(&t->arena, ledger_json_text(&t->arena, state))),
-		&(struct err){ "" })));
+		IGNORED_ERROR)));
 }
 
 int dispute_raise(struct semester *t, const char *subject, const json_t *old, const json_t *new, struct err *e)
 {
-	const json_t *before = add_decision(t, semester_own(t, json_object()), subject, old, true);
+	const json_t *before = add_decision(t, semester_object(t), subject, old, true);
 	json_t *disputes = ledger_facts(&t->ledger, FACT_DISPUTE, e), *dispute;
 	const char *key, *hash = ledger_hash(&t->arena, subject);
 	bool settles = false;
@@ -88,9 +89,9 @@ int dispute_raise(struct semester *t, const char *subject, const json_t *old, co
 		settles |= json_equal(json_get(json_get(dispute, "state"), hash), json_get(before, hash)) &&
 			semester_find_work(t, dispute) == semester_find_work(t, new) &&
 			!is_confirmed(t, json_get(dispute, "state"));
-	key = arena_printf(&t->arena, "%s row %zu", t->ledger.run, json_object_size(disputes));
+	key = semester_printf(t, "%s row %zu", t->ledger.run, json_object_size(disputes));
 	json_decref(disputes);
-	const char *reason = arena_printf(&t->arena, "it would have %s, which %s entered earlier",
+	const char *reason = semester_printf(t, "it would have %s, which %s entered earlier",
 		decision_text(t, old), json_text(json_get(old, "entry"), "author"));
 	return settles ? 0 : ledger_put_fact(&t->ledger, FACT_DISPUTE, key, json_pack("{s:O, s:O, s:s, s:o}",
 		"lab", json_get(new, "lab"), "person", json_get(new, "person"), "reason", reason,

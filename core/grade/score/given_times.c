@@ -153,7 +153,7 @@ struct file {
 
 static const char *time_hash(struct semester *t, const char *name, const json_t *record)
 {
-	return ledger_hash(&t->arena, arena_printf(&t->arena, "%s %s", name, ledger_json_text(&t->arena, record)));
+	return ledger_hash(&t->arena, semester_printf(t, "%s %s", name, ledger_json_text(&t->arena, record)));
 }
 
 /* Notes the row, and returns whether it would take back a correction. `current` is the time that counts, or NULL. */
@@ -171,7 +171,7 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 	struct err *e)
 {
 	bool are_new = f;
-	json_t *names = semester_own(t, json_object()), *taken = are_new ? semester_own(t, json_object()) : NULL, *row;
+	json_t *names = semester_object(t), *taken = are_new ? semester_object(t) : NULL, *row;
 	for (size_t i = 0; lab < t->labs_n && (row = json_array_get(rows, i)); i++)
 		json_object_set(names, json_text(row, "student"), row);
 	const json_t *found = semester_find_students_again(t, lab, names, e);
@@ -182,10 +182,10 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 		struct attempt *a = described_attempt(s, lab);
 		if (are_new && lab < t->labs_n)
 			lateness_check_name(t, lab, found, name,
-				arena_printf(&t->arena, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
+				semester_printf(t, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
 		const json_t *kept = json_get(waiting, name) ? semester_own(t, record_of(json_get(waiting, name))) : NULL;
 		if (f && is_superseded(t, f, row, a ? a->given : kept))
-			decisions_warn_of_skipped(t, f->lab, arena_printf(&t->arena, "time of %s in --times", name));
+			decisions_warn_of_skipped(t, f->lab, semester_printf(t, "time of %s in --times", name));
 		else if (a && is_outdated(t, s, a, row, are_new))
 			warning_add(t->warnings, "%s: --times repeats the time of an earlier attempt of %s, so the latest attempt "
 				"keeps its own", t->lab[lab].name, semester_student_label(t, s));
@@ -213,11 +213,11 @@ static json_t *rows_for(struct semester *t, const json_t *times, const char *ass
 static int store_for(struct semester *t, const char *name, const json_t *times, const json_t *file, json_t *before,
 	struct err *e)
 {
-	const char *key = arena_printf(&t->arena, "%s in %s", name, json_text(file, "id"));
-	const struct file f = { .lab = name, .now = semester_own(t, json_object()), .before = json_get(file, key) };
+	const char *key = semester_printf(t, "%s in %s", name, json_text(file, "id"));
+	const struct file f = { .lab = name, .now = semester_object(t), .before = json_get(file, key) };
 	size_t lab = semester_lab_named(t, name);
 	bool named = lab < t->labs_n && t->lab[lab].named;
-	json_t *waiting = semester_own(t, json_object()), *earlier = semester_own(t, json_array()), *row;
+	json_t *waiting = semester_object(t), *earlier = semester_own(t, json_array()), *row;
 	const char *student;
 	json_object_foreach(before, student, row)
 		json_array_append(earlier, row);

@@ -7,6 +7,7 @@
 #include "file_list.h"
 #include "files.h"
 #include "output_folder.h"
+#include "records.h"
 
 #define OF_LAB " WHERE who = ?1 AND lab = ?2"
 
@@ -98,7 +99,7 @@ static int keep_replays(const struct ledger *l, struct arena *a, const json_t *e
 {
 	const json_t *result;
 	for (size_t i = 0; (result = json_array_get(results, i)); i++)
-		for (size_t k = 0; k < ARRAY_LEN(replay_places) && strcmp(json_text(result, "verdict"), "passed") != 0; k++) {
+		for (size_t k = 0; k < ARRAY_LEN(replay_places) && !record_has(result, "verdict", "passed"); k++) {
 			const char *file = arena_printf(a, "%s-%s.html", json_text(entry, "lab"), json_text(result, "test"));
 			const char *from = arena_printf(a, "%s/%s/%s/%s", l->folder, replay_places[k], json_text(entry, "who"),
 				file);
@@ -231,27 +232,13 @@ json_t *ledger_entries(const struct ledger *l, struct err *e)
 	return ledger_parse_column(l, ledger_parse_column(l, rows, "facts", e), "notes", e);
 }
 
-static const char *copy_of(struct arena *a, const json_t *row, const char *key)
-{
-	return arena_copy(a, slice_of(json_text(row, key))).s;
-}
-
 int ledger_results(const struct ledger *l, const json_t *entry, struct arena *a, struct grade **out, struct err *e)
 {
 	json_t *rows = ledger_parse_column(l, gradebook_select(l->book, "SELECT results FROM ledger WHERE id = ?1",
 		SQL_TEXTS(json_text(entry, "id")), e), "results", e);
-	const json_t *results = json_get(json_array_get(rows, 0), "results"), *r;
+	const json_t *results = json_get(json_array_get(rows, 0), "results");
 	int n = rows ? (int)json_array_size(results) : -1;
-	*out = arena_alloc(a, (json_array_size(results) + 1) * sizeof **out);
-	for (size_t i = 0; (r = json_array_get(results, i)); i++) {
-		double points = json_number_value(json_get(r, "points"));
-		(*out)[i] = (struct grade){ .who = json_text(entry, "who"), .lab = json_text(entry, "lab"),
-			.test = copy_of(a, r, "test"), .points = points, .earned = points,
-			.of = json_number_value(json_get(r, "possible")), .verdict = copy_of(a, r, "verdict"),
-			.rule = copy_of(a, r, "rule"), .seen = copy_of(a, r, "seen"), .next = copy_of(a, r, "next"),
-			.seeds = json_get_int(r, "seeds", 0), .passed = json_get_int(r, "passed", 0),
-			.seconds = json_number_value(json_get(r, "seconds")), .details = copy_of(a, r, "details") };
-	}
+	*out = grades_from_rows(results, json_text(entry, "who"), json_text(entry, "lab"), a);
 	json_decref(rows);
 	return n;
 }

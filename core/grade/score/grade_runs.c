@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "records.h"
+
 #define NEXT_RUN_NUMBER "(SELECT coalesce(max(number), 0) + 1 FROM runs)"
 
 static const char *user_name(struct arena *a)
@@ -59,7 +61,7 @@ int grade_runs_number_new(const struct ledger *l, struct err *e)
 int64_t grade_run_number(const struct ledger *l)
 {
 	json_t *rows = gradebook_select(l->book, "SELECT number FROM runs WHERE id = ?1", SQL_TEXTS(l->run),
-		&(struct err){ "" });
+		IGNORED_ERROR);
 	int64_t number = json_get_int(json_array_get(rows, 0), "number", 0);
 	json_decref(rows);
 	return number;

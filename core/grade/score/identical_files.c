@@ -6,6 +6,7 @@
 #include "files.h"
 #include "language_table.h"
 #include "locate.h"
+#include "records.h"
 #include "source_tree.h"
 
 enum { FILE_BYTES = 1 << 20, HASH_DIGITS = 16, RELEASED_DIGITS = 8, NAMES_SHOWN = 4 };
@@ -54,7 +55,7 @@ static const char *hash_of(struct arena *a, const char *folder, const char *file
 	struct buf text = BUF_EMPTY;
 	uint64_t hash = UINT64_C(0xcbf29ce484222325);
 	bool is_blank = true, has_modules = word_in(path_extension(file), ".js .java");
-	bool is_read = file_read(path_join(a, folder, file), FILE_BYTES, &text, &(struct err){ "" }) == 0;
+	bool is_read = file_read(path_join(a, folder, file), FILE_BYTES, &text, IGNORED_ERROR) == 0;
 	size_t n = 0;
 	for (size_t i = 0; is_read && i < text.n; i++)
 		if (text.s[i] > 0 && text.s[i] <= '~')

@@ -11,6 +11,7 @@
 #include "files.h"
 #include "grade_ledger.h"
 #include "lab_tests.h"
+#include "records.h"
 #include "stranger.h"
 #include "suspension.h"
 #include "toolchain.h"
@@ -269,7 +270,7 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 	if (rc != 0)
 		return shortage != 0 ? -1 : rc;
 	if (fill_cache) /* a failure only costs time */
-		lab_build_run(g, &in->arena, w->root, fill_cache, "/dev/null", output, &(struct err){ "" });
+		lab_build_run(g, &in->arena, w->root, fill_cache, "/dev/null", output, IGNORED_ERROR);
 	const json_t *run = words_of(w, in->lab, "run");
 	const char *program = json_string_value(json_array_get(run, 0));
 	if (restore_own_files(in, w, e) != 0 || (g->box == BOX_DOCKER && check_mounts(in, run, e) != 0))

@@ -189,7 +189,7 @@ static const json_t *last_run(const json_t *report)
 /* Sets the error if the lab's own grader program failed. */
 static bool grader_failed(const struct test_runner *r, const struct test *t, struct err *e)
 {
-	json_t *report = json_read_file(r->job->report, REPORT_MAX, &(struct err){ "" });
+	json_t *report = json_read_file(r->job->report, REPORT_MAX, IGNORED_ERROR);
 	const char *error = strstr(json_text(last_run(report), "error"), GRADER_ERROR);
 	if (error) /* students see only the summary, since the rest has paths and may quote a hidden test's history */
 		err_set(e, GRADER_ERROR "%s failed in the %stest %s%s", r->in->lab,

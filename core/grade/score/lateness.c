@@ -89,7 +89,7 @@ bool lateness_check_name(struct semester *t, size_t lab, const json_t *found, co
 static int extend_by_course(struct semester *t, size_t lab, struct err *e)
 {
 	const struct assignment *a = t->lab[lab].assignment;
-	json_t *names = semester_own(t, json_object());
+	json_t *names = semester_object(t);
 	for (size_t i = 0; i < a->extensions_n; i++)
 		json_object_set_new(names, a->extensions[i].who, json_true());
 	const json_t *found = semester_find_students_again(t, lab, names, e);
@@ -98,7 +98,7 @@ static int extend_by_course(struct semester *t, size_t lab, struct err *e)
 		struct student *s;
 		bool is_running = time(NULL) <= x->due.last_s + a->late.grace_s; /* so the work is not due yet */
 		if (!json_array_size(json_get(found, x->who)) || (!x->standing && !is_running))
-			lateness_check_name(t, lab, found, x->who, arena_printf(&t->arena, "%s:%d", t->course->path, x->line));
+			lateness_check_name(t, lab, found, x->who, semester_printf(t, "%s:%d", t->course->path, x->line));
 		for (size_t k = 0; (s = semester_found_student(t, json_get(found, x->who), k)); k++)
 			if (x->due.last_s > s->lab[lab].extension.last_s)
 				s->lab[lab].extension = s->lab[lab].course_extension = x->due;

@@ -6,6 +6,7 @@
 
 #include "compare.h"
 #include "files.h"
+#include "records.h"
 #include "registry.h"
 
 enum { FILE_BYTES = 1 << 30 };
@@ -58,7 +59,7 @@ static void add_folder(struct arena *a, struct file_list *folders, const char *p
 static struct file_list private_folders(struct arena *a, const char *folder, const char *who)
 {
 	struct file_list folders = { 0 };
-	char *home = dlab_home(&(struct err){ "" });
+	char *home = dlab_home(IGNORED_ERROR);
 	add_folder(a, &folders, arena_printf(a, "%s/desk/%s", folder, who));
 	file_list_add(a, &folders, folder);
 	for (const struct lab *const *lab = registry_known(); *lab; lab++)

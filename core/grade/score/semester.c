@@ -11,6 +11,11 @@ json_t *semester_own(struct semester *t, json_t *doc)
 	return doc;
 }
 
+json_t *semester_object(struct semester *t)
+{
+	return semester_own(t, json_object());
+}
+
 json_t *semester_facts(struct semester *t, const char *kind, struct err *e)
 {
 	return semester_own(t, ledger_facts(&t->ledger, kind, e));
@@ -138,7 +143,7 @@ static void mark_entries(struct semester *t)
 	for (size_t i = json_array_size(t->entries); i-- > 0;) {
 		json_t *entry = json_array_get(t->entries, i);
 		const char *who = json_text(entry, "who"), *lab = json_text(entry, "lab");
-		const char *key = arena_printf(&t->arena, "%s/%s", lab, who);
+		const char *key = semester_printf(t, "%s/%s", lab, who);
 		json_object_set_new(entry, "position", json_integer((json_int_t)i));
 		if (json_get(seen, key))
 			continue;
@@ -225,5 +230,5 @@ const char *student_id(const struct student *s)
 const char *semester_student_label(struct semester *t, const struct student *s)
 {
 	const char *name = person_get(s->person, "name"), *id = student_id(s);
-	return arena_printf(&t->arena, *name && strcmp(name, id) != 0 ? "%s (%s)" : "%.0s%s", name, id);
+	return semester_printf(t, *name && strcmp(name, id) != 0 ? "%s (%s)" : "%.0s%s", name, id);
 }

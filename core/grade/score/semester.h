@@ -156,6 +156,10 @@ int semester_open(struct semester *, struct err *);
 void semester_done(struct semester *);
 /* Frees the document with the term, and returns it. */
 json_t *semester_own(struct semester *, json_t *);
+/* A string that the term owns. */
+#define semester_printf(t, ...) arena_printf(&(t)->arena, __VA_ARGS__)
+/* An empty object, which the term owns. */
+json_t *semester_object(struct semester *);
 /* ledger_facts, which the term owns. NULL and an error. */
 json_t *semester_facts(struct semester *, const char *kind, struct err *);
 /* labs_n if the term has no such lab. */

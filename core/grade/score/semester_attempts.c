@@ -146,7 +146,7 @@ static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
 	a.member = arena_alloc(&t->arena, (a.members_n + 1) * sizeof *a.member);
 	for (size_t i = 0; i < a.members_n; i++)
 		a.member[i] = semester_add_record(t, json_array_get(a.people, i), t->lab[lab].name,
-			i ? arena_printf(&t->arena, "%s %zu", a.who, i + 1) : a.who);
+			i ? semester_printf(t, "%s %zu", a.who, i + 1) : a.who);
 	return a;
 }
 
@@ -194,8 +194,8 @@ static bool is_regrade(const struct attempt *old, const struct attempt *next)
  * of the attempt's name for index 0, and then those of its members. */
 static json_t *related_list(struct semester *t, json_t *related, const struct attempt *a, size_t index)
 {
-	const char *key = index ? arena_printf(&t->arena, "%zu %zu", a->lab, a->member[index - 1]) :
-		arena_printf(&t->arena, "%zu/%s", a->lab, a->who);
+	const char *key = index ? semester_printf(t, "%zu %zu", a->lab, a->member[index - 1]) :
+		semester_printf(t, "%zu/%s", a->lab, a->who);
 	if (!json_get(related, key))
 		json_object_set_new_nocheck(related, key, json_array());
 	return json_get(related, key);

@@ -35,7 +35,7 @@ static json_t *among_students(struct semester *t, json_t *names)
 		json_t *own = own_submissions(t, s);
 		if (json_get(s->person, "name") && !record_has(s->person, "name", student_id(s)))
 			json_array_append_new(own, json_string_nocheck(semester_student_label(t, s)));
-		json_object_set_new(identities, arena_printf(&t->arena, "/%zu", i),
+		json_object_set_new(identities, semester_printf(t, "/%zu", i),
 			json_pack("{s:O, s:o}", "people", s->records, "files", own));
 	}
 	json_t *found = semester_own(t, identities_find(identities, names));
@@ -71,7 +71,7 @@ static json_t *members_of(const struct semester *t, size_t lab, const json_t *su
 /* Canvas's gradebook has logins but no addresses, and most addresses begin with the login. */
 static json_t *by_mailbox(struct semester *t, const char *address)
 {
-	const char *login = arena_printf(&t->arena, "%.*s", (int)strcspn(address, "@"), address);
+	const char *login = semester_printf(t, "%.*s", (int)strcspn(address, "@"), address);
 	for (size_t i = 0; *login && i < t->students_n; i++)
 		if (!json_get(t->student[i].person, "email") && !strcasecmp(person_get(t->student[i].person, "login"), login))
 			return json_pack("[I]", (json_int_t)i);
@@ -97,7 +97,7 @@ static json_t *meaning_of(struct semester *t, size_t lab, const char *name, cons
 static json_t *meanings_of(struct semester *t, size_t lab, json_t *names, const json_t *submissions)
 {
 	const json_t *students = among_students(t, names);
-	json_t *found = semester_own(t, json_object()), *value;
+	json_t *found = semester_object(t), *value;
 	const char *name;
 	json_object_foreach(names, name, value)
 		json_object_set_new_nocheck(found, name,
@@ -122,7 +122,7 @@ static void refuse_ambiguous(struct semester *t, const char *name, struct err *e
 
 const json_t *semester_need_students(struct semester *t, const char *name, struct err *e)
 {
-	json_t *names = semester_own(t, json_object());
+	json_t *names = semester_object(t);
 	const json_t *found = NULL;
 	keys_add(names, name);
 	for (size_t lab = t->labs_n ? t->labs_n : 1; lab-- > 0 && !json_array_size(found) && !json_is_null(found);)
@@ -248,7 +248,7 @@ static bool name_resembles_person(struct arena *a, const char *name, const json_
 
 bool semester_name_could_mean(struct semester *t, const char *name, const struct student *s)
 {
-	json_t *names = semester_own(t, json_object());
+	json_t *names = semester_object(t);
 	keys_add(names, name);
 	json_t *alone = semester_own(t, json_pack("{s:{s:O}}", "/", "people", s->records));
 	bool matches = json_is_string(json_get(semester_own(t, identities_find(alone, names)), name));

@@ -244,7 +244,7 @@ static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json
 	if (lab->roster)
 		identities_apply_roster(identities, everyone, lab->roster, warnings);
 	attempts_warn(identities, warnings);
-	const char *prefix = t->course || t->labs_n > 1 ? arena_printf(&t->arena, "%s: ", lab->name) : "";
+	const char *prefix = t->course || t->labs_n > 1 ? semester_printf(t, "%s: ", lab->name) : "";
 	for (size_t i = 0; lab->named && i < json_array_size(warnings); i++)
 		warning_add(t->warnings, "%s%s", prefix, json_string_value(json_array_get(warnings, i)));
 	for (size_t i = 0; lab->roster && rc == 0 && (entry = json_array_get(t->entries, i)); i++)

@@ -8,6 +8,7 @@
 #include "identity.h"
 #include "lab_tests.h"
 #include "lateness.h"
+#include "records.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "timestamp.h"
@@ -89,7 +90,7 @@ static bool best_counts(const struct semester *t, size_t lab)
 
 static bool is_duplicate(const struct attempt *a)
 {
-	return json_get(json_get(a->entry, "facts"), "duplicate") && !json_get(a->identity, "submitted");
+	return entry_fact(a->entry, "duplicate") && !json_get(a->identity, "submitted");
 }
 
 static bool was_graded_after(const struct attempt *a, const struct attempt *other)
@@ -178,7 +179,7 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 	if (adjustment_of(s, "score") || (valid && is_chosen(s, s->counted)))
 		s->ungraded = NULL;
 	else if (!valid && s->attempts_n)
-		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena, "its results for %s %s",
+		s->problem = s->ungraded ? s->ungraded->problem : semester_printf(t, "its results for %s %s",
 			t->lab[lab].name, s->counted && s->counted->unreliable ? "include a test without a reliable verdict" :
 			"belong to other tests than the course now has");
 	s->scored = !s->problem && (valid || decisions_give_points(s));
@@ -296,7 +297,7 @@ static void warn_of_student(struct semester *t, const struct student *student, s
 
 static void warn_of_different_tests(struct semester *t, size_t lab)
 {
-	json_t *students = semester_own(t, json_object()), *n;
+	json_t *students = semester_object(t), *n;
 	struct buf list = BUF_EMPTY;
 	const char *setup;
 	for (size_t i = 0; i < t->students_n; i++) {

@@ -80,7 +80,7 @@ static void join_uploads(struct semester *t, size_t student, size_t lab, const j
 {
 	const struct student_lab *s = &t->student[student].lab[lab];
 	const struct attempt *newer = t->attempt + t->attempts_n;
-	char *uploads = arena_printf(&t->arena, "%s", person_get(s->roster_row, ROSTER_CANVAS_FILES));
+	char *uploads = semester_printf(t, "%s", person_get(s->roster_row, ROSTER_CANVAS_FILES));
 	for (const char *upload; (upload = strsep(&uploads, " "));) {
 		const json_t *attempts = json_get(by_upload, upload);
 		struct attempt *first = listed_attempt(t, attempts, 0), *a;
@@ -99,7 +99,7 @@ static void join_uploads(struct semester *t, size_t student, size_t lab, const j
 
 static void find_canvas_teams(struct semester *t, size_t lab)
 {
-	json_t *by_upload = semester_own(t, json_object());
+	json_t *by_upload = semester_object(t);
 	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
 		const char *upload = is_in_lab(a, lab) ? canvas_upload_of(&t->arena, a->identity) : "";
 		if (*upload)
@@ -115,7 +115,7 @@ static void find_canvas_teams(struct semester *t, size_t lab)
 /* An instructor may type "Team 1" and "team-1". */
 static const char *folded(struct semester *t, const char *group)
 {
-	char *key = arena_printf(&t->arena, "%s", group), *end = key;
+	char *key = semester_printf(t, "%s", group), *end = key;
 	for (const char *c = key; *c; c++)
 		if (!strchr(" -_", *c))
 			*end++ = (char)tolower((unsigned char)*c);
@@ -130,8 +130,8 @@ const char *team_of_row(struct semester *t, const json_t *person)
 	if (!*group || moodle_explains_missing_group(person))
 		return NULL;
 	if (json_get(person, "moodle_id"))
-		return arena_printf(&t->arena, "moodle %s", group);
-	return arena_printf(&t->arena, "roster %s", folded(t, group));
+		return semester_printf(t, "moodle %s", group);
+	return semester_printf(t, "roster %s", folded(t, group));
 }
 
 bool team_is_from_roster(const struct student_lab *s)
@@ -143,7 +143,7 @@ bool team_is_from_roster(const struct student_lab *s)
 static const char *files_of(struct semester *t, const struct attempt *a)
 {
 	const char *digest = json_text(a->entry, "digest");
-	return arena_printf(&t->arena, "%.*s", (int)strcspn(digest, "+"), digest);
+	return semester_printf(t, "%.*s", (int)strcspn(digest, "+"), digest);
 }
 
 static void name_teams(struct semester *t, size_t lab, bool groups_are_teams)
@@ -160,14 +160,14 @@ static void name_teams(struct semester *t, size_t lab, bool groups_are_teams)
 /* An attempt keeps the group that its submitter had when it was graded. Canvas's copies are known by their uploads. */
 static void link_group_copies(struct semester *t, size_t lab, bool groups_are_teams)
 {
-	json_t *by_group = semester_own(t, json_object());
+	json_t *by_group = semester_object(t);
 	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
 		const json_t *submitter = json_array_get(a->people, 0);
 		const char *group = is_in_lab(a, lab) && !a->next_copy ? team_of_row(t, submitter) : NULL;
 		if (group && json_get(submitter, "moodle_id"))
-			index_add(t, by_group, arena_printf(&t->arena, "%s %s", group, person_get(submitter, "submitted")), a);
+			index_add(t, by_group, semester_printf(t, "%s %s", group, person_get(submitter, "submitted")), a);
 		else if (group && groups_are_teams && *files_of(t, a))
-			index_add(t, by_group, arena_printf(&t->arena, "%s %s", group, files_of(t, a)), a);
+			index_add(t, by_group, semester_printf(t, "%s %s", group, files_of(t, a)), a);
 	}
 	link_copies(t, by_group);
 }
@@ -191,7 +191,7 @@ static bool shares_work(struct semester *t, const struct student_lab *s, const s
 /* In a roster's group, a member gets the submitter's earlier attempts too, since one of them may count. */
 static void join_teams(struct semester *t, size_t lab)
 {
-	json_t *latest = semester_own(t, json_object());
+	json_t *latest = semester_object(t);
 	for (const struct student *student = t->student; student < t->student + t->students_n; student++) {
 		const struct student_lab *s = &student->lab[lab];
 		int64_t last = s->team && s->attempts_n ? s->attempt[s->attempts_n - 1] - t->attempt : -1;

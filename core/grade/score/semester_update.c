@@ -55,7 +55,7 @@ static bool is_for_one_lab(const json_t *roster)
 /* With a course, only a rubric's late days belong to one assignment. */
 static bool changes_default_rubric(struct semester *t, const json_t *rubric)
 {
-	const json_t *stored = semester_facts(t, "rubric", &(struct err){ "" });
+	const json_t *stored = semester_facts(t, "rubric", IGNORED_ERROR);
 	for (const struct semester_lab *lab = t->lab; rubric && lab < t->lab + t->labs_n; lab++) {
 		const json_t *before = json_get(json_get(stored, lab->name), "rubric");
 		const json_t *old = t->course ? lab->late_days : before;

@@ -54,7 +54,7 @@ static void note_number(struct semester *t, json_t *seen, const char *lab, const
 {
 	if (!person_index_trusts_number(&t->index, person))
 		return;
-	const char *key = arena_printf(&t->arena, "%s %s", lab, person_get(person, "number"));
+	const char *key = semester_printf(t, "%s %s", lab, person_get(person, "number"));
 	const json_t *other;
 	if (!json_get(seen, key))
 		json_object_set_new_nocheck(seen, key, json_array());
@@ -175,7 +175,7 @@ static void warn_of_new_record(struct semester *t, size_t student, json_t *perso
 
 void student_joins_warn(struct semester *t)
 {
-	json_t *holders = semester_own(t, json_object());
+	json_t *holders = semester_object(t);
 	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
 		for (size_t i = 0; a->current && i < a->members_n; i++)
 			warn_of_new_record(t, a->member[i], json_array_get(a->people, i));

@@ -180,7 +180,7 @@ json_t *work_owners_keep(struct semester *t, size_t lab, json_t *roster, const j
 	json_t *kept = NULL;
 	if (open_earlier_term(&earlier, e) == 0) {
 		struct comparison c = { .earlier = &earlier, .lab = semester_lab_named(&earlier, t->lab[lab].name),
-			.roster = roster, .teams_with_work = semester_own(&earlier, json_object()) };
+			.roster = roster, .teams_with_work = semester_object(&earlier) };
 		find_teams_with_work(&c);
 		kept = semester_own(t, restore_teams(&c, &moved));
 	}

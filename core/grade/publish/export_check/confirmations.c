@@ -9,8 +9,8 @@
 int confirmations_load(struct confirmations *c, struct err *e)
 {
 	c->stored = semester_facts(c->term, FACT_CONFIRMED, e);
-	c->added = semester_own(c->term, json_object());
-	c->used = semester_own(c->term, json_object());
+	c->added = semester_object(c->term);
+	c->used = semester_object(c->term);
 	return c->stored ? 0 : -1;
 }
 
@@ -23,7 +23,7 @@ static bool is_personal(const struct hold *h)
 static bool names_hold(struct semester *t, const char *name, const struct hold *h)
 {
 	const struct student_result *row = h->row;
-	const struct student *named = semester_found_student(t, semester_need_students(t, name, &(struct err){ "" }), 0);
+	const struct student *named = semester_found_student(t, semester_need_students(t, name, IGNORED_ERROR), 0);
 	for (size_t i = 0; i < row->members_n; i++)
 		if (named == &t->student[row->member[i]] && (!is_personal(h) || h->person == identity_person(row->identity, i)))
 			return true;
@@ -36,11 +36,11 @@ static const char *key_for_row(struct semester *t, const struct hold *h)
 	for (size_t i = 0; is_personal(h) && h->row && i < h->row->members_n; i++)
 		if (h->person == identity_person(h->row->identity, i)) {
 			const char *id = student_id(&t->student[h->row->member[i]]);
-			return arena_printf(&t->arena, "%s for %s", h->key, ledger_hash(&t->arena, id));
+			return semester_printf(t, "%s for %s", h->key, ledger_hash(&t->arena, id));
 		}
 	for (size_t lab = 0; h->row && lab < t->labs_n; lab++)
 		if (t->lab[lab].named && h->row->student->lab[lab].attempts_n)
-			return arena_printf(&t->arena, "%s for %s", h->key, attempt_id(h->row->student->lab[lab].attempt[0]));
+			return semester_printf(t, "%s for %s", h->key, attempt_id(h->row->student->lab[lab].attempt[0]));
 	return h->key;
 }
 

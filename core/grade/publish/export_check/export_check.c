@@ -8,6 +8,7 @@
 #include "grade_runs.h"
 #include "identity.h"
 #include "pending_entries.h"
+#include "records.h"
 #include "score_tables.h"
 #include "semester_attempts.h"
 #include "student_doubts.h"
@@ -259,7 +260,7 @@ static void check_student_rule(struct checker *c, struct student_case s)
 	const char *lab = c->term->lab[s.lab].name, *code = rule->advice.code, *key;
 	struct export_finding f = { .effect = rule->has_no_score ? LEFT_OUT : HELD_BACK,
 		.fails = !rule->advice.is_expected };
-	json_t *detail, *runs = semester_own(c->term, json_object());
+	json_t *detail, *runs = semester_object(c->term);
 	for (s.row = c->results->student; s.row < c->results->student + c->results->n; s.row++)
 		for (size_t i = 0; i < s.row->members_n && !is_exempt(s.row, s.lab); i++) {
 			s.student = &c->term->student[s.row->member[i]];
@@ -448,7 +449,7 @@ static bool still_holds(struct checker *c, const json_t *hold, const struct stud
 	const char *score = arena_printf(c->arena, "%.9g", grade_round(assignment_total(c->results, row->points)));
 	const char *basis = basis_of(c, row);
 	const struct hold stored = { code_of(hold), json_get_string(hold, "key", NULL), row, CONFIRM_ALL, person };
-	return strcmp(json_get_string(hold, "while", basis), basis) == 0 && strcmp(json_text(hold, "until"), score) != 0 &&
+	return strcmp(json_get_string(hold, "while", basis), basis) == 0 && !record_has(hold, "until", score) &&
 		!(stored.key && is_confirmed(c, stored));
 }
 
@@ -531,8 +532,8 @@ static void check_lab(struct checker *c, size_t lab)
 {
 	struct semester *t = c->term;
 	struct student_case s = { .results = c->results, .term = t, .lab = lab, .build = standard_build(t, lab),
-		.disputes = semester_own(t, ledger_facts(&t->ledger, FACT_DISPUTE, c->error)),
-		.found = semester_own(t, json_object()) };
+		.disputes = semester_facts(t, FACT_DISPUTE, c->error),
+		.found = semester_object(t) };
 	c->failed |= !s.disputes;
 	for (s.rule = student_rules; s.rule->find; s.rule++)
 		check_student_rule(c, s);
@@ -554,7 +555,7 @@ int export_check_run(struct export_check *check, struct class_results *r, struct
 	struct checker c = { .check = check, .results = r, .term = t, .arena = &r->arena, .error = e };
 	c.confirmations = (struct confirmations){ .term = t, .yes = check->confirm, .codes = check->codes };
 	if (gradebook_begin(t->ledger.book, e) == 0 && confirmations_load(&c.confirmations, e) == 0)
-		c.local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
+		c.local = semester_facts(t, FACT_LOCAL, e);
 	c.failed = !c.local;
 	c.spans_worksheets = score_tables_span_worksheets(t);
 	c.named = semester_named_labs(t);

@@ -6,7 +6,7 @@
 
 static const char *score_key(struct semester *t, size_t student, double points)
 {
-	return arena_printf(&t->arena, "%zu %.9g", student, grade_round(points));
+	return semester_printf(t, "%zu %.9g", student, grade_round(points));
 }
 
 /* Replays the log of changes. A score that is not a number counts as 0, as it does in a total. */
@@ -16,7 +16,7 @@ const json_t *former_scores_find(struct semester *t, size_t only_lab, struct err
 	double *points = arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *points);
 	json_t *log = score_changes_log(t, e), *change;
 	json_int_t order = 0;
-	json_t *former = semester_own(t, json_object());
+	json_t *former = semester_object(t);
 	for (size_t i = 0; (change = json_array_get(log, i)); i++) {
 		size_t lab = semester_lab_named(t, json_text(change, "lab"));
 		size_t student = !ledger_parse_member(change, "person") ? PERSON_NONE :
@@ -33,7 +33,7 @@ const json_t *former_scores_find(struct semester *t, size_t only_lab, struct err
 				total += own[k];
 			if (end == text)
 				continue;
-			const char *key = score_key(t, student, total), *count = arena_printf(&t->arena, "%zu", student);
+			const char *key = score_key(t, student, total), *count = semester_printf(t, "%zu", student);
 			json_object_set_new(former, count, json_integer(json_get_int(former, count, 0) + !json_get(former, key)));
 			json_object_set_new(former, key, json_integer(++order));
 		}
@@ -48,5 +48,5 @@ int64_t former_scores_last_had(struct semester *t, const json_t *former, const s
 
 int64_t former_scores_count(struct semester *t, const json_t *former, const struct student *s)
 {
-	return json_get_int(former, arena_printf(&t->arena, "%zu", (size_t)(s - t->student)), 0);
+	return json_get_int(former, semester_printf(t, "%zu", (size_t)(s - t->student)), 0);
 }

@@ -20,7 +20,7 @@ struct recall {
 /* The set for "a,b", which may be followed by a space. Empty if the term lacks one of them. */
 static uint64_t parse_labs(struct semester *t, const char *list)
 {
-	char *rest = arena_printf(&t->arena, "%.*s", (int)strcspn(list, " "), list);
+	char *rest = semester_printf(t, "%.*s", (int)strcspn(list, " "), list);
 	uint64_t labs = 0;
 	for (const char *name; (name = strsep(&rest, ","));) {
 		size_t lab = semester_lab_named(t, name);
@@ -60,13 +60,13 @@ static const char *title_of(const struct recall *r, uint64_t labs)
 /* Returns the names, with commas. */
 static const char *name_labs(struct semester *t, uint64_t labs)
 {
-	json_t *named = semester_own(t, json_object());
+	json_t *named = semester_object(t);
 	const char *list = "";
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		t->lab[lab].named = labs & LAB_BIT(lab);
 		if (t->lab[lab].named) {
 			json_object_set_new(named, t->lab[lab].name, json_true());
-			list = arena_printf(&t->arena, "%s%s%s", list, *list ? "," : "", t->lab[lab].name);
+			list = semester_printf(t, "%s%s%s", list, *list ? "," : "", t->lab[lab].name);
 		}
 	}
 	t->named = named;
@@ -79,9 +79,9 @@ static bool note_hold(struct semester *t, const struct score_hold *h)
 	struct student_lab *s = &t->student[h->student].lab[h->lab];
 	if (!s->scored || s->excuse || (s->hold_codes && word_in(h->code, s->hold_codes)))
 		return false;
-	s->hold_codes = arena_printf(&t->arena, "%s%s%s", s->hold_codes ? s->hold_codes : "", s->hold_codes ? " " : "",
+	s->hold_codes = semester_printf(t, "%s%s%s", s->hold_codes ? s->hold_codes : "", s->hold_codes ? " " : "",
 		h->code);
-	s->hold_reason = arena_printf(&t->arena, "%s", h->reason);
+	s->hold_reason = semester_printf(t, "%s", h->reason);
 	return true;
 }
 
@@ -112,7 +112,7 @@ static void report(struct recall *r, const struct export_check *other, uint64_t 
 static int check_export(struct recall *r, uint64_t labs, struct err *e)
 {
 	struct semester *t = r->term;
-	const char *key = arena_printf(&t->arena, "%llx", (unsigned long long)labs);
+	const char *key = semester_printf(t, "%llx", (unsigned long long)labs);
 	if (!labs || json_get(r->visited, key))
 		return 0;
 	json_object_set_new(r->visited, key, json_true());
@@ -138,7 +138,7 @@ static int check_other_exports(struct recall *r, struct err *e)
 	json_t *holds;
 	int rc = 0;
 	if (knows_own)
-		json_object_set_new(r->visited, arena_printf(&r->term->arena, "%llx", (unsigned long long)r->own), json_true());
+		json_object_set_new(r->visited, semester_printf(r->term, "%llx", (unsigned long long)r->own), json_true());
 	for (size_t lab = 0; lab < r->term->labs_n && rc == 0; lab++)
 		rc = check_export(r, graded_together(r->term, lab), e);
 	json_object_foreach(r->local, key, holds)
@@ -156,7 +156,7 @@ int open_holds_find(struct export_check *check, struct class_results *results, s
 		note_hold(t, &check->hold[i]);
 	if (t->untested || check->is_shard)
 		return 0;
-	struct recall r = { .check = check, .results = results, .term = t, .visited = semester_own(t, json_object()),
+	struct recall r = { .check = check, .results = results, .term = t, .visited = semester_object(t),
 		.local = semester_facts(t, FACT_LOCAL, e) };
 	r.own = semester_named_labs(t);
 	const json_t *named = t->named;

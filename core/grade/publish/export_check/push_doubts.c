@@ -4,6 +4,7 @@
 
 #include "adjustments.h"
 #include "lateness.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_scores.h"
@@ -286,8 +287,8 @@ static bool is_unnamed_member(struct push_plan *p, const struct student_result *
 	for (const struct push_target *t = p->target; t < p->target + p->n; t++) {
 		if (t->row != row || t->person)
 			continue;
-		const struct student *meant = semester_need_student(term, name, &(struct err){ "" });
-		const struct student *member = semester_need_student(term, integer(p, t->user), &(struct err){ "" });
+		const struct student *meant = semester_need_student(term, name, IGNORED_ERROR);
+		const struct student *member = semester_need_student(term, integer(p, t->user), IGNORED_ERROR);
 		if (meant ? meant == member : !member || semester_name_could_mean(term, name, member))
 			return true;
 	}

@@ -102,7 +102,7 @@ static struct push_target *target_of(const struct push_plan *p, const json_t *su
 static bool has_excuse(struct push_plan *p, const json_t *submission)
 {
 	struct semester *t = p->results->term;
-	json_t *person = semester_own(t, json_object());
+	json_t *person = semester_object(t);
 	person_set(person, "canvas_id", arena_printf(arena_of(p), "%lld", (long long)canvas_id(submission, "user_id")));
 	size_t student = person_index_find(&t->index, person);
 	for (size_t lab = 0; student != PERSON_NONE && lab < t->labs_n; lab++)
@@ -283,7 +283,7 @@ static int note_unnamed_members(const struct push_plan *p, struct err *e)
 		warning_add(term->warnings, "%s: Canvas's download names one member of each group, so term.csv lacks this "
 			"score for %zu other member%s. Pass the download with a --roster whose Group column is spelled as in "
 			"its file names", lab->name, n, n == 1 ? "" : "s");
-		const char *key = arena_printf(&term->arena, FACT_UNNAMED_MEMBERS "%s", lab->name);
+		const char *key = semester_printf(term, FACT_UNNAMED_MEMBERS "%s", lab->name);
 		return ledger_put_fact(&term->ledger, FACT_LOCAL, key, json_true(), e);
 	}
 	return 0;

@@ -186,11 +186,11 @@ bool due_dates_differ(struct semester *t, const struct student_lab *s, const str
 	if (is_later ? later_s <= 0 : later_s >= 0)
 		return false;
 	const char *range = due->latest_s == INT64_MAX ? " or later" : " or up to an hour later";
-	d->former[0] = arena_printf(&t->arena, "%s", course_time_at(due->earliest_s, t->course->zone).text);
+	d->former[0] = semester_printf(t, "%s", course_time_at(due->earliest_s, t->course->zone).text);
 	d->former[1] = t->lab[s->counted->lab].assignment->due.text;
-	d->problem = arena_printf(&t->arena, "the due date is %s%s in %s, but %s in your course", d->former[0],
+	d->problem = semester_printf(t, "the due date is %s%s in %s, but %s in your course", d->former[0],
 		due->latest_s == due->earliest_s ? "" : range, due->source, d->former[1]);
-	d->detail = is_later ? NULL : arena_printf(&t->arena, "due %s", d->former[0]); /* sections can have their own */
+	d->detail = is_later ? NULL : semester_printf(t, "due %s", d->former[0]); /* sections can have their own */
 	d->facts[0] = due->text;
 	d->scope = t->lab[s->counted->lab].name;
 	return true;
@@ -589,7 +589,7 @@ static json_t *find_runs_after_roster(const struct score_case *c, struct err *e)
 	json_t *rows = semester_own(c->term, gradebook_select(c->term->ledger.book, "SELECT id FROM runs WHERE recorded >= "
 		"(SELECT runs.recorded FROM facts JOIN runs ON id = run WHERE kind = 'roster' AND key = ?1)",
 		SQL_TEXTS(lab_of(c)->name), e));
-	json_t *ids = semester_own(c->term, json_object());
+	json_t *ids = semester_object(c->term);
 	for (size_t i = 0; i < json_array_size(rows); i++)
 		json_object_set_new(ids, json_text(json_array_get(rows, i), "id"), json_true());
 	return rows ? ids : NULL;
@@ -600,7 +600,7 @@ static int find_stray_names(struct score_case *c, struct err *e)
 	struct semester *t = c->term;
 	const struct semester_lab *lab = lab_of(c);
 	const json_t *waiting = semester_facts(t, "times", e);
-	json_t *extended = semester_own(t, json_object()), *timed = semester_own(t, json_object());
+	json_t *extended = semester_object(t), *timed = semester_object(t);
 	for (size_t i = 0; lab->assignment && i < lab->assignment->extensions_n; i++)
 		json_object_set_new(extended, lab->assignment->extensions[i].who, json_true());
 	json_object_update(timed, json_get(waiting, lab->name));
@@ -627,7 +627,7 @@ static const char *first_timed_run(const struct attempt *a, bool is_first)
 int score_case_prepare(struct score_case *c, struct err *e)
 {
 	struct semester *t = c->term;
-	c->timed_runs = semester_own(t, json_object());
+	c->timed_runs = semester_object(t);
 	for (size_t i = 0, seen = 0; i < t->attempts_n; i++)
 		if (t->attempt[i].lab == c->lab)
 			json_object_set_new(c->timed_runs, first_timed_run(&t->attempt[i], !seen++), json_true());

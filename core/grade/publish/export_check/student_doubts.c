@@ -3,6 +3,7 @@
 #include "adjustments.h"
 #include "decisions.h"
 #include "grade_runs.h"
+#include "records.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 #include "semester_teams.h"
@@ -62,12 +63,12 @@ static const char *build_doubt(struct semester *t, const struct student_lab *s, 
 	const struct attempt *a = tested_attempt(s);
 	if (!a || strcmp(build_of(a), standard) == 0)
 		return NULL;
-	return arena_printf(&t->arena, "%s build %s %s", t->lab[a->lab].name, attempt_id(a), build_of(a));
+	return semester_printf(t, "%s build %s %s", t->lab[a->lab].name, attempt_id(a), build_of(a));
 }
 
 int export_check_mixes_builds(struct semester *t, size_t lab, struct err *e)
 {
-	const json_t *confirmed = semester_own(t, ledger_facts(&t->ledger, FACT_CONFIRMED, e));
+	const json_t *confirmed = semester_facts(t, FACT_CONFIRMED, e);
 	const char *standard = standard_build(t, lab);
 	for (size_t i = 0; confirmed && i < t->students_n; i++) {
 		const char *key = build_doubt(t, &t->student[i].lab[lab], standard);
@@ -117,7 +118,7 @@ static void starters(struct student_case *c)
 		return;
 	note_key(c, format(c, "%s starter %s", c->term->lab[c->lab].name, attempt_id(a)), NULL);
 	c->needed = a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL;
-	c->runs = semester_own(c->term, json_object());
+	c->runs = semester_object(c->term);
 	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
 		json_object_set_new(c->runs, json_text(entry, "run"), json_true());
 }
@@ -203,7 +204,7 @@ static void disputes(struct student_case *c)
 	json_t *dispute;
 	json_object_foreach(c->disputes, key, dispute) {
 		json_t *state = json_get(dispute, "state");
-		if (strcmp(json_text(dispute, "lab"), c->term->lab[c->lab].name) == 0 &&
+		if (record_has(dispute, "lab", c->term->lab[c->lab].name) &&
 		    semester_find_work(c->term, dispute) == c->in && dispute_is_open(c->term, c->in, state))
 			note_facts(c, ledger_json_text(&c->term->arena, state),
 				format(c, "otherwise %s", json_text(dispute, "reason")));

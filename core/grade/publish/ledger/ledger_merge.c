@@ -8,6 +8,7 @@
 #include "identity.h"
 #include "ledger_replay.h"
 #include "output_folder.h"
+#include "records.h"
 #include "score_changes.h"
 #include "student_data.h"
 
@@ -60,7 +61,7 @@ static int import_folder(const struct ledger *l, const char *part, json_t *folde
 {
 	char *copy = xasprintf("%s/desk/.merged", l->folder);
 	int rc = import_copy(l, part, copy, folders, warnings, e);
-	tree_remove(copy, &(struct err){ "" });
+	tree_remove(copy, IGNORED_ERROR);
 	free(copy);
 	return rc;
 }

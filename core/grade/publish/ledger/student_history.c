@@ -32,9 +32,9 @@ static int add_gradings(struct semester *t, const struct student_lab *s, const s
 		const char *when = json_get_string(entry, "graded", "-");
 		bool fresh = strstr(json_get_string(entry, "digest", ""), assignment_digest(lab->rubric, lab->name));
 		add_line(lines, "    Graded%s with seed %s: %d of %d tests passed, %s",
-			*when == '-' ? "" : arena_printf(&t->arena, " %s UTC", when), json_get_string(entry, "seed", "unknown"),
+			*when == '-' ? "" : semester_printf(t, " %s UTC", when), json_get_string(entry, "seed", "unknown"),
 			passed, n, !fresh ? "but the tests have changed since" :
-			arena_printf(&t->arena, "%.9g of %.9g points", grade_round(points), grade_round(possible)));
+			semester_printf(t, "%.9g of %.9g points", grade_round(points), grade_round(possible)));
 	}
 	return 0;
 }
@@ -68,7 +68,7 @@ static int add_lab(struct semester *t, const struct student *student, size_t lab
 	const char *item;
 	json_t *rows;
 	const char *state = s->problem ? "not graded" : !s->scored ? "missing" :
-		arena_printf(&t->arena, "%.9g of %.9g points", grade_round(s->points), grade_round(t->lab[lab].possible));
+		semester_printf(t, "%.9g of %.9g points", grade_round(s->points), grade_round(t->lab[lab].possible));
 	add_line(lines, "%s: %s", t->lab[lab].name, absence_label(s) ? absence_label(s) : state);
 	if (s->hold_codes)
 		add_line(lines, "  Provisional, held back (%s): %s", s->hold_codes, s->hold_reason);

@@ -64,7 +64,7 @@ static const char *team_name(const struct removal *r, const json_t *entry)
 	const json_t *own = r->t->student[r->student].person;
 	bool names_them = strcmp(traces_redact(&r->t->arena, r->traces, who), who) != 0 ||
 		(json_get(own, "name") && strstr(who, person_get(own, "name")));
-	return names_them ? arena_printf(&r->t->arena, "team %.8s", json_text(entry, "id")) : who;
+	return names_them ? semester_printf(r->t, "team %.8s", json_text(entry, "id")) : who;
 }
 
 static int leave_team(const struct removal *r, json_t *entry, size_t index, struct err *e)
@@ -119,7 +119,7 @@ static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 	size_t members = json_array_size(people_of(entry)), theirs = 0, index = 0;
 	for (size_t i = 0; i < members; i++)
 		if (is_theirs(r, json_array_get(people_of(entry), i), json_text(entry, "lab"),
-		    i ? arena_printf(&r->t->arena, "%s %zu", who, i + 1) : who)) {
+		    i ? semester_printf(r->t, "%s %zu", who, i + 1) : who)) {
 			theirs++;
 			index = i;
 		}
@@ -131,7 +131,7 @@ static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 		members++;
 	}
 	const struct student other = { .person = json_array_get(people_of(entry), index ? 0 : 1) };
-	json_object_set_new_nocheck(r->teammates, arena_printf(&r->t->arena, "%s %s", json_text(entry, "run"),
+	json_object_set_new_nocheck(r->teammates, semester_printf(r->t, "%s %s", json_text(entry, "run"),
 		json_text(entry, "lab")), json_string_nocheck(theirs < members ? student_id(&other) : ""));
 	if (theirs < members)
 		return leave_team(r, entry, index, e);
@@ -157,7 +157,7 @@ static bool clean_people(const struct removal *r, json_t *people, const char *la
 static const char *teammate(const struct removal *r, const char *lab, const json_t *row)
 {
 	struct semester *t = r->t;
-	const char *of_run = json_get_string(r->teammates, arena_printf(&t->arena, "%s %s", r->run, lab), NULL);
+	const char *of_run = json_get_string(r->teammates, semester_printf(t, "%s %s", r->run, lab), NULL);
 	size_t at = semester_lab_named(t, lab);
 	const struct student_lab *in = &t->student[r->student].lab[at];
 	for (size_t i = at < t->labs_n && !of_run ? in->attempts_n : 0; i-- > 0;) {
@@ -349,7 +349,7 @@ static int remove_unused_replays(const struct removal *r, struct err *e)
 	struct semester *t = r->t;
 	const json_t *used = semester_own(t, gradebook_select(t->ledger.book,
 		"SELECT DISTINCT replays FROM ledger", NULL, 0, e));
-	json_t *set = semester_own(t, json_object());
+	json_t *set = semester_object(t);
 	const char *top = path_join(&t->arena, t->ledger.folder, LEDGER_REPLAYS);
 	struct file_list folders = file_list_entries(&t->arena, top);
 	int rc = used ? 0 : -1;
@@ -394,7 +394,7 @@ static int clean_files(const struct removal *r, const struct class_results *rows
 
 static void keep_own_names(struct removal *r)
 {
-	json_t *own = semester_own(r->t, json_object()), *found;
+	json_t *own = semester_object(r->t), *found;
 	const char *name;
 	for (size_t lab = 0; lab < r->t->labs_n || !lab; lab++) {
 		json_t *meanings = semester_find_students(r->t, lab, r->names);
@@ -423,9 +423,9 @@ static void describe(const struct removal *r, json_t *report)
 static int remove_from_term(struct semester *t, const char *name, json_t *inputs, json_t *report, struct err *e)
 {
 	struct class_results rows;
-	struct removal r = { .t = t, .student = PERSON_NONE, .renamed = semester_own(t, json_object()),
-		.names = semester_own(t, json_object()), .entries = semester_own(t, json_object()),
-		.runs = semester_own(t, json_object()), .teammates = semester_own(t, json_object()) };
+	struct removal r = { .t = t, .student = PERSON_NONE, .renamed = semester_object(t),
+		.names = semester_object(t), .entries = semester_object(t),
+		.runs = semester_object(t), .teammates = semester_object(t) };
 	size_t listed = t->students_n;
 	int rc = class_results_read(&rows, t, false, e) == 0 ? clean_records(&r, e) : -1;
 	const struct student *s = rc == 0 ? semester_need_student(t, name, e) : NULL;

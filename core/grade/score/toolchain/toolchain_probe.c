@@ -9,6 +9,7 @@
 #include "files.h"
 #include "go_version.h"
 #include "lab_tests.h"
+#include "records.h"
 #include "stranger.h"
 
 #define PYTHON_SOURCE "import json, random, threading\n"
@@ -48,7 +49,7 @@ static int run_probe(const struct grading *g, struct arena *a, const struct prob
 		rc = stranger_give(folder, e);
 	if (rc == 0)
 		rc = lab_build_run(g, a, folder, (char *const *)(uintptr_t)argv, log, output, e);
-	tree_remove(folder, &(struct err){ "" });
+	tree_remove(folder, IGNORED_ERROR);
 	if (rc != BUILD_FAILED)
 		return rc;
 	return err_set(e, MACHINE_ERROR "%s cannot build or run a minimal program %s; see `dlab guide sandbox` (%.400s)",
@@ -115,7 +116,7 @@ const char *toolchain_doubt(const struct grading *g, struct intake *in, const ch
 	const char *argv[] = { "sh", "-c", "cd / && go version", NULL };
 	char output[BUILD_OUTPUT_MAX];
 	if (module < GO_LOOP_VARIABLES || lab_build_run(g, &in->arena, in->root, (char *const *)(uintptr_t)argv, log_path,
-		output, &(struct err){ "" }) != 0)
+		output, IGNORED_ERROR) != 0)
 		return NULL;
 	int installed = go_version_in(output);
 	return !installed || installed >= GO_LOOP_VARIABLES ? NULL : arena_printf(&in->arena,
