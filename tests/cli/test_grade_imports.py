@@ -74,6 +74,13 @@ class Imports(ImportTest):
         self.assertEqual(self.term("one")["a"], "held")
         self.assertEqual(self.cells("canvas.csv"), {("b", "one"): "0", ("b", "two"): "0"})
 
+    def test_points_cannot_change_a_zero_that_canvas_has_excused(self):
+        self.grade_class("one", "ab", *self.canvas_export())
+        self.dlab("--labs", "one", "--adjust", "grades/missing.csv")
+        self.dlab("--labs", "one", *self.canvas_export(c="EX,"))
+        self.put({"bonus.csv": "student,points,reason\nc@example.org,2,found a mistake\n"})
+        self.assertIn("is excused", self.dlab("--labs", "one", "--adjust", "bonus.csv", status=2))
+
 
 class TypedScores(ImportTest):
     def check_not_missing(self, said):

@@ -286,7 +286,7 @@ static int check_effect(struct semester *t, const json_t *row, struct err *e)
 	if (!s || (points_of(row) == 0 && !json_get(row, "regrade")) ||
 	    !decision_is_new(t, decision_about(t, s, json_text(row, "item"), json_text(row, "reason"))))
 		return 0;
-	if (adjustment_excuse(s))
+	if (adjustment_excuse(s) || (s->excuse && !s->attempts_n && !adjustment_of(s, "score")))
 		return err_set(e, "%s is excused, so these points would not count. Remove the row, or withdraw the excuse",
 			json_text(row, "student"));
 	return s->attempts_n || decisions_give_points(s) ? 0 : err_set(e, "%s has no work, so there is no score to "
