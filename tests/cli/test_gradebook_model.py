@@ -5,7 +5,9 @@ The model keeps a list of runs, and computes the scores from those that are not 
 a run equals never having made it, and that merged copies equal one gradebook with the same runs. Runs
 are interrupted, and two builds of dlab take turns, so the model also says which scores are held back.
 
-DLAB_SOAK=1 plays 30 terms, and TERM_SEEDS="7 8" chooses them."""
+Other terms (shared_terms.py) import dlab's files into a platform, where people also type scores.
+
+DLAB_SOAK=1 plays 30 and 200 terms of these kinds, and TERM_SEEDS="7 8" chooses them."""
 import collections
 import math
 import os
@@ -14,10 +16,13 @@ import re
 import shutil
 
 from harness import DLAB, SOAK, main
+from shared_terms import SharedTerm
 from term_fixtures import DUE, UNREADABLE, TermTest, built_by, course, export
 
 NUMBERS = {student: f"no-{70 + i}" for i, student in enumerate(["a1", "a2", "a3", "b", "c"])}
-SEEDS = os.environ.get("TERM_SEEDS", "").split() or (range(1, 31) if SOAK else (1, 3, 20))
+CHOSEN_SEEDS = os.environ.get("TERM_SEEDS", "").split()
+SEEDS = CHOSEN_SEEDS or (range(1, 31) if SOAK else (3, 20))
+SHARED_SEEDS = CHOSEN_SEEDS or (range(1, 201) if SOAK else (1, 2))
 CUTOFF_HOURS, KILLED = 120, -9
 Attempt = collections.namedtuple("Attempt", "folder assignment team hours points")  # points: None if unreadable
 
@@ -379,6 +384,16 @@ class RandomTerms(TermTest):
             with self.subTest(seed=seed):
                 self.setUp()
                 self.play(int(seed))
+
+
+class SharedTerms(TermTest):
+    options = ()
+
+    def test_terms(self):
+        for seed in SHARED_SEEDS:
+            with self.subTest(seed=seed):
+                self.setUp()
+                SharedTerm(self, int(seed)).play()
 
 
 if __name__ == "__main__":
