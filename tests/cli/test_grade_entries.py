@@ -2,7 +2,7 @@
 import shutil
 
 from harness import main
-from term_fixtures import BROKEN, GOOD, TermTest, blackboard, course
+from term_fixtures import BROKEN, GOOD, UNREADABLE, TermTest, blackboard, course
 from test_grade_absences import own_work, roster
 from test_grade_holds import codes
 
@@ -98,6 +98,13 @@ class SetScores(EntryTest):
         self.assertEqual(self.scores(), ["8", "0", "held"])
         self.adjust("first.csv", "c,score,withdrawn,no submission")
         self.assertEqual(self.scores(), ["8", "0", "10"])
+
+    def test_unreadable_work_is_new_only_once(self):
+        self.adjust("first.csv", "c,score,0,no submission")
+        self.put({"class/c": UNREADABLE})
+        self.assertEqual(codes(self.dlab("class", *ONE, status=3)), {"later-attempt"})
+        self.adjust("first.csv", "c,score,6,read by hand")
+        self.dlab("class", *ONE)
 
     def test_other_points(self):
         self.adjust("first.csv", "a,score,8,regrade", "c,score,0,no submission")

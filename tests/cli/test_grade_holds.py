@@ -193,7 +193,7 @@ class KnownFacts(HoldTest):
         self.assertEqual(canvas.scores, {101: 20, 103: 10})
         for prefix in "Project ", "team":  # the first roster does not match team1_101, and the second comes too late
             self.put({"roster.csv": canvas_gradebook("Group", f"{prefix}1", f"{prefix}1", f"{prefix}2")})
-            self.dlab(*ONE, "--roster", "roster.csv")
+            self.dlab(*ONE, "--roster", "roster.csv", status=3)
             self.assertEqual(codes(self.push("--assignment", "Labs", labs="one,two", status=3)), {"unknown-group"})
         self.dlab("class.zip", *ONE, "--roster", "roster.csv")
         self.push("--assignment", "Labs", labs="one,two")

@@ -75,7 +75,7 @@ class Identities(TermTest):
     def test_two_submissions_in_one_download(self):
         self.put({**course(), "class": {"a@example.org": GOOD, "sa": BROKEN},
                   "roster.csv": "Username,Email\nsa,a@example.org\n"})
-        self.assertIn("Left out: a@", self.dlab("class", *ONE, "--roster", "roster.csv", status=3))
+        self.assertIn("belong to the same student", self.dlab("class", *ONE, "--roster", "roster.csv", status=3))
         self.dlab("class/a@example.org", *ONE)
         self.assertEqual(self.table("moodle.csv")[1:], [["", "a@example.org", "10"]])
 

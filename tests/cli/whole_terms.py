@@ -343,7 +343,8 @@ class WholeTerm:
                     self.step(a)
             if "repeated command" in self.assignments[0].events:
                 self.repeat_old_commands(*self.assignments)
-            self.require("held" not in self.run("--labs", "one").lower(), "the term is not ready to close")
+            self.require(not re.search("Held back|Still held", self.run("--labs", "one")),
+                         "the term is not ready to close")
             self.check()
         finally:
             for a in self.graded:

@@ -231,11 +231,15 @@ static void entry_after_score(struct student_case *c)
 			note_after_score(c, subject, decision_text(c->term, decision));
 }
 
+/* Work that cannot be graded is a new attempt in every run, so the first one under its name stands for it. */
 static void work_after_score(struct student_case *c)
 {
 	if (!set_score(c) || !c->in->attempts_n)
 		return;
-	const struct attempt *a = c->in->counted ? attempt_first_as_good(c->in) : c->in->attempt[c->in->attempts_n - 1];
+	const struct attempt *a = c->term->attempt;
+	while (a->lab != c->lab || strcmp(a->who, c->in->attempt[0]->who) != 0)
+		a++;
+	a = c->in->counted ? attempt_first_as_good(c->in) : a;
 	if (entry_follows(json_array_get(a->entries, 0), set_score(c)))
 		note_after_score(c, attempt_id(a), "new work");
 }
