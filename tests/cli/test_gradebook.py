@@ -157,8 +157,8 @@ class MismatchedFiles(TermTest):
                 self.assertEqual("had a newer worksheet" in said, "old" in folders)
         self.dlab("--roster", "withdrawn.csv", "--out", "new")
         self.assertIn("one from 10 to 0", self.dlab("--merge", "new", *ONE))
-        self.dlab("--forget", "roster", "--roster", "1.csv", status=3)
-        self.assertNotIn("had a newer worksheet", self.dlab("--merge", "new", *ONE, status=3))
+        self.dlab("--forget", "roster", "--roster", "1.csv", *ON_TIME)
+        self.assertNotIn("had a newer worksheet", self.dlab("--merge", "new", *ONE))
 
     def test_an_old_worksheet_withdraws_no_extension(self):
         self.put_extension()

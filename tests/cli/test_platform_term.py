@@ -97,7 +97,8 @@ class PlatformTerm(TermTest):
             model.given = {"three-nodes"} if decision == "full" else set()
             rows += f"everyone,three-nodes,{decision},unfair\n"
         self.put({"adjust.csv": "student,item,points,reason\n" + rows})
-        self.grade_term("--labs", model.name, "--adjust", "adjust.csv", status=3 if model.overwritten() else 0)
+        self.grade_term("--labs", model.name, "--adjust", "adjust.csv", "--confirm", "other-maximum",
+                        status=3 if model.overwritten() else 0)
 
     def check_page(self, model, user, page, score):
         """Names and reasons are the student's own, unless the page is for their group."""
