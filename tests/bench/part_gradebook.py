@@ -71,8 +71,8 @@ def measure(dlab, top):
     """An assistant adjusts a score in a copy. The merge brings it, and the undo restores the term."""
     shutil.rmtree(top / "copy", ignore_errors=True)
     write(top, {"copy/grades.db": (top / "grades/grades.db").read_bytes(),
-                "bonus.csv": "student,assignment,points,reason\na@example.org,two,1,bonus\n"})
-    grade(dlab, top, "--adjust", "bonus.csv", "--out", "copy")
+                "deduction.csv": "student,assignment,points,reason\na@example.org,two,-1,style\n"})
+    grade(dlab, top, "--adjust", "deduction.csv", "--out", "copy")
     seconds = {"report": grade(dlab, top)[0]}
     seconds["merge"], merged = grade(dlab, top, "--merge", "copy", "--labs", ",".join(DUE))
     seconds["undo"], undone = grade(dlab, top, "--undo", re.search(r"--undo (\d+)", merged)[1])

@@ -166,6 +166,12 @@ class Teams(TermTest):
         self.assertEqual([row["student"] for row in self.rows("missing.csv")], ["d", "e", "f"])
         self.assertIn("yes or no", self.declare("pairs", status=2))
 
+    def test_marks_wait_for_a_partners_work(self):
+        self.put({**course("", one="manual: report 5"), **roster(a="x", b="x"), "class/a": GOOD,
+                  "marks.csv": "student,report\nx,4\n"})
+        self.dlab("class", *ONE, "--roster", "roster.csv", "--adjust", "marks.csv", status=3)
+        self.assertEqual(self.term("one"), {"a": "held", "b": "held"})
+
     def test_members_with_different_scores(self):
         self.put({**course("", one="teams: yes"), **roster(a="x", b="x"), "class": {"a": GOOD, "b": BROKEN},
                   "chosen/x": GOOD})

@@ -172,8 +172,7 @@ class MoodleFeedback(FeedbackTest):
     def test_a_hidden_failure_stays_hidden(self):
         self.put({"course": course_fixtures.course(course_fixtures.WITH_SCENARIOS),
                   "class/Bo Li_12_assignsubmission_file": course_fixtures.work(course_fixtures.FORGETFUL)})
-        self.dlab("class", "--course", "course", "--labs", "warm-up", status=3)
-        self.dlab("--yes")  # without a time
+        self.dlab("class", "--course", "course", "--labs", "warm-up", "--confirm", "unknown-time")
         page = self.pages()[12]
         self.assertIn("This test is hidden", page)
         self.assertEqual((re.findall('download="(.*?)"', page), page.count("<dt>Node log")),

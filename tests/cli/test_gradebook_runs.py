@@ -102,7 +102,7 @@ class Merging(TermTest):
         for copy in "a", "b":
             shutil.copytree(self.folder / "grades", self.folder / copy)
         for copy in "a", "b":
-            self.dlab("--adjust", f"{copy}.csv", "--out", copy)
+            self.dlab("--adjust", f"{copy}.csv", "--out", copy, "--confirm", "other-maximum")
         said = self.dlab("--merge", "b", "a", *ONE, status=3)
         self.assertRegex(said, r"conflict in one for sa: the score is 12.* would be 5: adjustment -5 \(banned library")
         self.assertEqual(self.term("one"), {"sa": "held", "sb": "7", "sc": "held"})
@@ -176,6 +176,8 @@ class Assistants(TermTest):
             self.assertNotIn("Exporting", said)
         self.assertIn("Exporting --labs two, as in the last run",
                       self.dlab("--adjust", "named.csv", "--roster", "all.csv"))
+        self.dlab(*ONE, "--confirm", "other-maximum")
+        self.dlab(*TWO)
         self.assertEqual(self.term("one"), {"a": "12", "b": "missing"})
         self.put({"course/grade.json": '{"late": {"days": {"a": 1}}}'})
         self.assertIn("which assignment is the changed grade.json for?", self.dlab(status=2))
@@ -286,7 +288,7 @@ class Students(TermTest):
         self.put({**course(), "class": {"sa": GOOD, "sb": GOOD, "sc": GOOD},
                   "roster.csv": 'Name,Username\n"Last, First Middle",sa\nGiven Family,sb\nPupil C,sc\n',
                   "points.csv": 'student,points,reason\n'
-                  'sc,1,"with First Middle Last, first last and Family, Given; not Pupil C"\n'})
+                  'sc,-1,"with First Middle Last, first last and Family, Given; not Pupil C"\n'})
         self.dlab("class", *ONE, "--roster", "roster.csv", "--adjust", "points.csv")
         self.put({"grades/notes.txt": "ask FIRST LAST"})
         self.assertIn('notes.txt in the output folder still mentions "First Last"',

@@ -158,31 +158,36 @@ static void incomplete_total(struct student_case *c)
 
 /* --- the groups of a roster --- */
 
-/* Work that already has several owners, or equal copies in a declared team, leaves nothing open. */
-static void check_group(struct student_case *c, int teams)
+/* From position `i` on, the next other member of the student's group in the roster, if `teams` applies. */
+static const struct student_lab *next_groupmate(const struct student_case *c, int teams, size_t *i)
 {
-	const struct attempt *a = tested_attempt(c->in);
-	if (!a || !c->term->course || (int)c->term->lab[c->lab].assignment->teams != teams || !team_is_from_roster(c->in))
-		return;
-	for (const struct student *s = c->term->student; s < c->term->student + c->term->students_n; s++) {
-		const struct student_lab *other = &s->lab[c->lab];
-		if (other == c->in || !other->team || strcmp(other->team, c->in->team) != 0)
-			continue;
-		bool differs = other->counted && other->counted != a && !a->next_copy &&
-			other->counted->earned * late_share(other->late) != a->earned * late_share(c->in->late);
-		if (teams == TEAMS_YES ? differs : a->members_n == 1)
-			note(c, teams == TEAMS_YES ? attempt_id(a) : "", NULL);
+	bool applies = c->term->course && (int)c->term->lab[c->lab].assignment->teams == teams && c->in->scored &&
+		team_is_from_roster(c->in) && !adjustment_of(c->in, "score");
+	while (applies && *i < c->term->students_n) {
+		const struct student_lab *other = &c->term->student[(*i)++].lab[c->lab];
+		if (other != c->in && other->team && strcmp(other->team, c->in->team) == 0)
+			return other;
 	}
+	return NULL;
 }
 
+/* Work that already has several owners leaves nothing open. Marks without work may lack a partner's points. */
 static void undeclared_teams(struct student_case *c)
 {
-	check_group(c, TEAMS_UNDECLARED);
+	const struct student_lab *other;
+	for (size_t i = 0; (other = next_groupmate(c, TEAMS_UNDECLARED, &i));)
+		if (c->in->counted ? c->in->counted->members_n == 1 : other->attempts_n > 0)
+			note(c, "", NULL);
 }
 
 static void split_team(struct student_case *c)
 {
-	check_group(c, TEAMS_YES);
+	const struct attempt *a = c->in->counted;
+	const struct student_lab *other;
+	for (size_t i = 0; a && !a->next_copy && (other = next_groupmate(c, TEAMS_YES, &i));)
+		if (other->counted && other->counted != a &&
+		    other->counted->earned * late_share(other->late) != a->earned * late_share(c->in->late))
+			note(c, attempt_id(a), NULL);
 }
 
 /* --- what people have entered (decisions.h) --- */
