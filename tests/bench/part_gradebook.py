@@ -76,7 +76,7 @@ def measure(dlab, top):
     seconds = {"report": grade(dlab, top)[0]}
     seconds["merge"], merged = grade(dlab, top, "--merge", "copy", "--labs", ",".join(DUE))
     seconds["undo"], undone = grade(dlab, top, "--undo", re.search(r"--undo (\d+)", merged)[1])
-    if re.findall(r"from \S+ to \w+", merged + undone) != ["from 10 to 11", "from 11 to 10"]:
+    if re.findall(r"from \S+ to \w+", merged + undone) != ["from 10 to 9", "from 9 to 10"]:
         sys.exit(f"bench: the merge or the undo is wrong\n{merged}{undone}")
     return seconds
 
