@@ -66,7 +66,7 @@ class Assignment:
         """Returns who got it. The addressed student's excuse is cleared; other excused members are skipped."""
         members = self.members(user) if self.together() else [user]
         graded = [member for member in members if member == user or member not in self.excused]
-        now = datetime.datetime(2027, 6, 1) + datetime.timedelta(seconds=next(self.ids))
+        now = datetime.datetime(2049, 6, 1) + datetime.timedelta(seconds=next(self.ids))
         for member in graded:
             self.excused.discard(member)
             self.scores[member], self.graders[member] = score, grader

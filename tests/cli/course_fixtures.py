@@ -23,7 +23,7 @@ assignment: warm-up
 lab: echo
 parts: one
 points: 80
-due: 2027-03-12 23:59
+due: 2049-03-12 23:59
 """
 WITH_SCENARIOS = ONE_TEST.replace("parts: one", "parts: one three-nodes") + """test: tests/restart.scenario
 hidden: hidden/crash.scenario

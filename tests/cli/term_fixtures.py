@@ -17,7 +17,7 @@ for line in sys.stdin:
     body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"].get("msg_id"), "echo": m["body"].get("echo")}
     print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
 """
-DUE = {name: datetime.datetime(2027, month, 12, 23, 59) for month, name in enumerate(["one", "two", "three"], 3)}
+DUE = {name: datetime.datetime(2049, month, 12, 23, 59) for month, name in enumerate(["one", "two", "three"], 3)}
 POLICY = "late: 10% per day\ncutoff: 5 days\n"
 ON_TIME = ("--confirm", "unknown-time")  # the answer for a download without times, after the due date
 UNREADABLE = {"notes.txt": "no code"}

@@ -126,7 +126,7 @@ class ClassLists(CanvasTest):
 
 class Repositories(TermTest):
     def test_other_work_holds_no_score(self):
-        text = course()["course/course.txt"].replace("2027", "2024")
+        text = course()["course/course.txt"].replace("2049", "2024")
         work = below("echo", {"echo.py": ECHO})
         self.put({"course/course.txt": text, "class": {"a": work, "b": work, "c": {"echo/echo.py": "pass\n"}},
                   "times.csv": "student,days\nb,1\n"})
@@ -139,7 +139,7 @@ class Repositories(TermTest):
         self.assertEqual(self.scores(), {"a": 10, "b": 9, "c": 10})
 
     def pull(self, late_days="", status=0, year="2024", **repositories):
-        self.put({"course/course.txt": course()["course/course.txt"].replace("2027", year),
+        self.put({"course/course.txt": course()["course/course.txt"].replace("2049", year),
                   "one-submissions": {f"one-{login}": work for login, work in repositories.items()},
                   "times.csv": "student,days\n" + late_days})
         return self.dlab("one-submissions", *ONE, *["--times", "times.csv"] * bool(late_days), status=status)

@@ -7,14 +7,14 @@ from harness import main
 # New York is 03:59 UTC.
 CLASS = {
     # submitted (UTC)                   in New York           days  deduction          points
-    "a": ("2027-03-13 04:59:59", 80),  # Fri 23:59:59          0
-    "b": ("2027-03-13 05:14:59", 80),  # Sat 00:14:59          grace
-    "c": ("2027-03-14 04:59:59", 80),  # Sat 23:59:59          1    (1 - 1) x 10%
-    "d": ("2027-03-14 05:00:00", 43.2),  # Sun 00:00:00        2    (2 - 1) x 10%      fails both scenarios: 48 x 0.9
-    "e": ("2027-03-15 04:00:00", 64),  # Mon 00:00:00          3    (3 - 1) x 10%      80 x 0.8
-    "f": ("2027-03-18 03:59:59", 48),  # Wed 23:59:59          5    (5 - 1) x 10%      80 x 0.6
-    "g": ("2027-03-18 04:00:00", 0),  # Thu 00:00:00           6    past the cutoff
-    "h": ("2027-03-18 04:00:00", 64),  # Thu 00:00:00, due Mon 3    (3 - 1) x 10%      80 x 0.8
+    "a": ("2049-03-13 04:59:59", 80),  # Fri 23:59:59          0
+    "b": ("2049-03-13 05:14:59", 80),  # Sat 00:14:59          grace
+    "c": ("2049-03-14 04:59:59", 80),  # Sat 23:59:59          1    (1 - 1) x 10%
+    "d": ("2049-03-14 05:00:00", 43.2),  # Sun 00:00:00        2    (2 - 1) x 10%      fails both scenarios: 48 x 0.9
+    "e": ("2049-03-15 04:00:00", 64),  # Mon 00:00:00          3    (3 - 1) x 10%      80 x 0.8
+    "f": ("2049-03-18 03:59:59", 48),  # Wed 23:59:59          5    (5 - 1) x 10%      80 x 0.6
+    "g": ("2049-03-18 04:00:00", 0),  # Thu 00:00:00           6    past the cutoff
+    "h": ("2049-03-18 04:00:00", 64),  # Thu 00:00:00, due Mon 3    (3 - 1) x 10%      80 x 0.8
 }
 
 
@@ -32,11 +32,11 @@ class LateClass(CourseGradingTest):
                          {"    Points Possible": 80, **expected})
         self.assertEqual([float(row[-1]) for row in self.table("moodle.csv")[1:]], list(expected.values()))
         self.assertNotIn("Warning", said)
-        summary = "warm-up: 3 days late, 20% deducted; extension until Mon 2027-03-15 23:59 EDT"
+        summary = "warm-up: 3 days late, 20% deducted; extension until Mon 2049-03-15 23:59 EDT"
         self.assertIn(summary, said)
         self.assertIn(summary.removeprefix("warm-up: "), self.output("index.html"))
         for name in "index.html", "results.json":
-            self.assertIn("warm-up: Due Fri 2027-03-12 23:59 EST. Submitted Sun 2027-03-14 00:00:00 EST, according to "
+            self.assertIn("warm-up: Due Fri 2049-03-12 23:59 EST. Submitted Sun 2049-03-14 00:00:00 EST, according to "
                           "Gradescope. That is 24 h 1 min after the due date, which counts as 2 days. Deduction: "
                           "(2 days - 1 free) x 10% = 10%. Score: 48 points earned - 10% = 43.2 points.",
                           self.output(f"students/student-d/{name}"))

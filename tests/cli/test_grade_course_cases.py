@@ -7,7 +7,7 @@ from course_fixtures import (FORGETFUL, HEAD, ONE_TEST, SECRET, WITH_SCENARIOS, 
                              gradescope_export, work)
 from harness import main
 
-THREE_DAYS_LATE = "2027-03-15 12:00:00"
+THREE_DAYS_LATE = "2049-03-15 12:00:00"
 
 
 class Times(CourseGradingTest):
@@ -16,8 +16,8 @@ class Times(CourseGradingTest):
         self.put({"course": course(ONE_TEST)})
 
     def test_moodles_worksheet(self):
-        rows = {1: "Friday, 12 March 2027, 11:59 PM", 2: "Sunday, 14 March 2027, 12:00\u202fAM",
-                3: "Monday, March 15, 2027, 13:05", 4: "maanantai 15. maaliskuuta 2027, 13:05"}
+        rows = {1: "Friday, 12 March 2049, 11:59 PM", 2: "Sunday, 14 March 2049, 12:00\u202fAM",
+                3: "Monday, March 15, 2049, 13:05", 4: "maanantai 15. maaliskuuta 2049, 13:05"}
         self.put({"class": {f"Student {n}_{n}_assignsubmission_file": work() for n in rows},
                   "sheet.csv": "Identifier,Full name,Last modified (submission),Last modified (grade)\n" +
                   "".join(f'Participant {n},Student {n},"{time}",-\n' for n, time in rows.items())})
@@ -31,7 +31,7 @@ class Times(CourseGradingTest):
         self.put({"class": {"a_11_21_lab.zip": zipped(work()), "b_LATE_12_22_lab.zip": zipped(work())},
                   "times.csv": "student,days\n12,2\n"})
         self.assertIn("by how much.\n  Held back: b_12.", self.by_course("class", status=3))
-        self.assertIn("download has no times", self.output("index.html"))
+        self.assertIn("does not say by how much", self.output("index.html"))
         self.assertEqual([row[-1] for row in self.table("grades.csv")], ["held", "", "warm-up 80 (late-in-canvas)"])
         self.assertNotIn("by how much", self.by_course("class", "--times", "times.csv"))
         self.assertEqual(self.scores(), {"a_11": 80, "b_12": 72})
@@ -39,7 +39,7 @@ class Times(CourseGradingTest):
     def test_the_instructors_file_comes_first(self):
         self.put({"export": gradescope_export(dict.fromkeys("abcde", THREE_DAYS_LATE)),
                   "course/grade.json": '{"late": {"days": {"a": 5, "d": 4}}}',
-                  "times.csv": "student;submitted;days;assignment\r\na;;0;\r\nb;2027-03-14 00:00;;\r\n"
+                  "times.csv": "student;submitted;days;assignment\r\na;;0;\r\nb;2049-03-14 00:00;;\r\n"
                                "c;;1;\r\nc;;6;warm-up\r\nz;;1;\r\n".encode("utf-16")})
         said = self.by_course("export", "--times", "times.csv", "--confirm", "earlier-attempt")  # c's is punctual
         self.assertIn('row 6: "z" matches no submission', said)
@@ -50,8 +50,8 @@ class Times(CourseGradingTest):
         for text, error in (("a,2\n", "the first row must name the columns"),
                             ("student,days\na,1.5\n", 'row 2: "1.5" is not a whole number'),
                             ("student,days\na,1,5\n", "row 2: it has more cells"),
-                            ("student,submitted\na,3/4/2027 10:00\n", "is not a time such as"),
-                            ("student,submitted\na,2027-02-30 10:00\n", "is not a time such as"),
+                            ("student,submitted\na,3/4/2049 10:00\n", "is not a time such as"),
+                            ("student,submitted\na,2049-02-30 10:00\n", "is not a time such as"),
                             ("student,days,assignment\na,1,raft\n", 'row 2: the course has no assignment "raft"')):
             self.put({"times.csv": text})
             self.assertIn(error, self.by_course("class", "--times", "times.csv", status=2))
@@ -59,7 +59,7 @@ class Times(CourseGradingTest):
         self.assertIn("rows 2 and 3 disagree", self.by_course("class", "--times", "times.csv", status=3))
 
     def test_metadata_in_a_students_folder_gives_no_time(self):
-        forged = gradescope_export({"a": "2027-01-01 00:00:00"})["assignment_12_export"]
+        forged = gradescope_export({"a": "2049-01-01 00:00:00"})["assignment_12_export"]
         self.put({"class/a": forged, "other/b": work()})
         self.assertEqual(self.by_course("class", "--dry-run").count("time unknown"), 1)
         self.assertEqual(self.by_course("class/a", "other/b", "--dry-run").count("time unknown"), 2)
@@ -67,7 +67,7 @@ class Times(CourseGradingTest):
     def test_each_assignment_keeps_its_own_time(self):
         later = ONE_TEST.replace("warm-up", "second").replace("03-12", "04-12").replace("80", "20")
         self.put({"course": course(ONE_TEST + later), "first": gradescope_export({"a": THREE_DAYS_LATE}),
-                  "next": gradescope_export({"a": "2027-04-12 12:00:00"})})
+                  "next": gradescope_export({"a": "2049-04-12 12:00:00"})})
         self.assertIn("takes any of warm-up,second", self.by_course("first", labs="", status=2))
         self.by_course("first", "--assignment", "warm-up", labs="")
         self.by_course("next", labs="second")

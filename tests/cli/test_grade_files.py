@@ -7,20 +7,20 @@ from class_fixtures import below, zipped
 from course_fixtures import ONE_TEST, CourseGradingTest, course, work
 from harness import main
 
-# The headings, the word before a participant's number, and the form of a time in March 2027.
+# The headings, the word before a participant's number, and the form of a time in March 2049.
 LANGUAGES = {
     "de": ("ID|Vollständiger Name|E-Mail-Adresse|Status|Zuletzt geändert (Abgabe)|Zuletzt geändert (Bewertung)",
-           "Teilnehmer/in", "Montag, {}. März 2027, 13:05"),
+           "Teilnehmer/in", "Montag, {}. März 2049, 13:05"),
     "fr": ("Identifiant|Nom complet|Adresse de courriel|Statut|Dernière modification (travail remis)|"
-           "Dernière modification (note)", "Participant", "lundi {} mars 2027, 13:05"),
+           "Dernière modification (note)", "Participant", "lundi {} mars 2049, 13:05"),
     "es": ("Identificador|Nombre completo|Dirección de correo|Estado|Última modificación (entrega)|"
-           "Última modificación (calificación)", "Participante ", "lunes, {} de marzo de 2027, 13:05"),
+           "Última modificación (calificación)", "Participante ", "lunes, {} de marzo de 2049, 13:05"),
     "it": ("Identificativo|Nome|Indirizzo email|Stato|Ultima modifica (consegna)|Ultima modifica (valutazione)",
-           "Partecipante", "lunedì, {} marzo 2027, 13:05"),
+           "Partecipante", "lunedì, {} marzo 2049, 13:05"),
     "pt": ("Identificador|Nome completo|E-mail|Estado|Última atualização (submissão)|Última atualização (avaliação)",
-           "Participante", "segunda-feira, {} de março de 2027 às 13:05"),
+           "Participante", "segunda-feira, {} de março de 2049 às 13:05"),
     "nl": ("Identificatie|Volledige naam|E-mailadres|Status|Laatst gewijzigd (inzending)|"
-           "Laatst gewijzigd (beoordeling)", "Deelnemer", "maandag, {} maart 2027, 13:05"),
+           "Laatst gewijzigd (beoordeling)", "Deelnemer", "maandag, {} maart 2049, 13:05"),
 }
 DELAYS = {"de": "2 Tage 12 Stunden", "fr": "2 jours 12 heures", "es": "2 días 12 horas", "it": "2 giorni 12 ore",
           "pt": "2 dias 12 horas", "nl": "2 dagen 12 uren"}
@@ -55,19 +55,19 @@ class Moodle(FileTest):
                                                   time.format(15), time.format(22)])
                 self.assertNotIn("ignored", said)
                 self.assertEqual(self.table("moodle-worksheet.csv")[1],
-                                 ["Participant 1", "Student 1", "2027-03-22 13:05", "64"])
+                                 ["Participant 1", "Student 1", "2049-03-22 13:05", "64"])
                 self.assertEqual(self.table("moodle.csv")[1][1], email)
 
     def test_extensions_overrides_and_drafts(self):
-        due, later, cutoff = (f"Friday, {day} March 2027, 11:59 PM" for day in (12, 19, 26))
-        done, last = "Submitted for grading", "Friday, 19 March 2027, 9:05 AM"
+        due, later, cutoff = (f"Friday, {day} March 2049, 11:59 PM" for day in (12, 19, 26))
+        done, last = "Submitted for grading", "Friday, 19 March 2049, 9:05 AM"
         rows = [(f"{done} - 6 days 8 hours late", due, later, last),
                 (f"{done} - Graded - Extension granted until: {later}", due, later, last),
                 (done, later, "", last),
                 (done, due, cutoff, last),
-                ("Draft (not submitted)", due, later, "3/12/2027 9:05"),
-                ("Zur Bewertung abgegeben - Verlängertes Abgabeende bis: Mittwoch, 17. März 2027, 23:59", due, later,
-                 "3/19/2027 9:05")]
+                ("Draft (not submitted)", due, later, "3/12/2049 9:05"),
+                ("Zur Bewertung abgegeben - Verlängertes Abgabeende bis: Mittwoch, 17. März 2049, 23:59", due, later,
+                 "3/19/2049 9:05")]
         said = self.with_sheet("Identifier|Full name|Status|Due date|Cut-off date|Last modified (submission)",
                                *([f"Participant {n}", f"Student {n}", *row] for n, row in enumerate(rows, 1)))
         self.assertEqual(self.uploaded(), ["0", "80", "80", "32", "80", "72"])
@@ -80,7 +80,7 @@ class Moodle(FileTest):
 
     def test_nothing_is_ignored_silently(self):
         said = self.with_sheet("Identifier|Full name|Status|Last modified (submission)|Deadline",
-                               ["Participant 1", "Student 1", "Extension granted until: soon", "2027-03-15 09:00", "x",
+                               ["Participant 1", "Student 1", "Extension granted until: soon", "2049-03-15 09:00", "x",
                                 "y"], status=3)
         self.assertIn('sheet.csv: ignored the columns "Deadline", 6 (no heading)', said)
         self.assertIn('Held back: Student 1_1 (the extension "Extension granted until: soon"', said)
@@ -92,12 +92,12 @@ class Spreadsheets(FileTest):
         return self.by_course("class", "--times", "times.csv", **options)
 
     def test_one_date_settles_the_order_of_the_others(self):
-        for late, score in ("3/15/2027 08:15", 80), ("15/3/2027 08:15", 0):
-            self.with_times(f"student,submitted\na,3/4/2027 10:00\nb,{late}\n")
+        for late, score in ("3/15/2049 08:15", 80), ("15/3/2049 08:15", 0):
+            self.with_times(f"student,submitted\na,3/4/2049 10:00\nb,{late}\n")
             self.assertEqual(self.scores(), {"a": score, "b": 64})
 
     def test_an_ambiguous_date_is_refused(self):
-        self.assertRegex(self.with_times("student,submitted\na,3/4/2027 10:00\n", status=2),
+        self.assertRegex(self.with_times("student,submitted\na,3/4/2049 10:00\n", status=2),
                          "row 2: .*the day could be 3 or 4")
 
     def test_formatted_ids_and_a_capitalized_assignment(self):
@@ -119,7 +119,7 @@ class Downloads(FileTest):
         metadata = """# A comment
 submission_1:
   :history:
-  - :created_at: &1 2027-03-15 12:00:00.000000000 Z
+  - :created_at: &1 2049-03-15 12:00:00.000000000 Z
     :submitters: &2
     - :name: Student
         A
@@ -127,7 +127,7 @@ submission_1:
       :email: "a\\x40example.org" # escaped
   :submitters: *2
   :created_at: *1
-"submission_2": {"submitters": [{"name": "B", "email": "b@example.org"}], "created_at": "2027-03-14T12:00:00Z"}
+"submission_2": {"submitters": [{"name": "B", "email": "b@example.org"}], "created_at": "2049-03-14T12:00:00Z"}
 """
         self.put({"export": {"submission_1": work(), "submission_2": work(),
                              "submission_metadata.yml": metadata.replace("\n", "\r\n").encode("utf-16")}})
@@ -140,7 +140,7 @@ submission_1:
             self.assertIn(error, self.by_course("export", status=2))
 
     def test_classroom_50(self):
-        self.put({"class.zip": zipped(below("ds-warm-up_submissions_2027_03_13_T_09_00_00/ds-warm-up-s-a", work())),
+        self.put({"class.zip": zipped(below("ds-warm-up_submissions_2049_03_13_T_09_00_00/ds-warm-up-s-a", work())),
                   "roster.csv": "username,first_name,last_name,email,section,github_id\n"
                                 "s-a,Student,A,a@example.org,,1\n"})
         self.assertIn("1 submission from Classroom 50", self.by_course("class.zip", "--roster", "roster.csv"))

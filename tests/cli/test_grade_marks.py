@@ -69,10 +69,10 @@ class Marks(TermTest):
 
     def test_twelve_hour_times(self):
         self.put({"course/course.txt": COURSE["course/course.txt"].replace("03-12 23:59", "03-12 11:59 PM"),
-                  "times.csv": "Email,Date,Time\na@example.org,3/13/2027,12am\nb@example.org,3/12/2027,11:59 PM\n"})
+                  "times.csv": "Email,Date,Time\na@example.org,3/13/2049,12am\nb@example.org,3/12/2049,11:59 PM\n"})
         self.dlab("--times", "times.csv")
         self.assertEqual(self.term("one"), {"a": "9", "b": "10"})
-        for text, error in {"student,submitted\na,2027-03-12 13:00 PM": "time of day is invalid",
+        for text, error in {"student,submitted\na,2049-03-12 13:00 PM": "time of day is invalid",
                             "student,days,asignment\na,1,two": 'did you mean "assignment"'}.items():
             self.put({"times.csv": text})
             self.assertIn(error, self.dlab("--times", "times.csv", status=2))

@@ -10,11 +10,11 @@ ONE, TWO = (("--course", "course", "--labs", name) for name in ("one", "two"))
 
 
 def worksheet(*rows):
-    """Each row is (participant, login, extension, time of submission), as days of 2027."""
+    """Each row is (participant, login, extension, time of submission), as days of 2049."""
     return "Identifier,Full name,Email address,Status,Last modified (submission)\n" + "".join(
         f"Participant {number},Pupil A,{login}@example.org,"
-        f"Submitted for grading{extension and f' - Extension granted until: 2027-{extension} 23:59'},"
-        f"{time and f'2027-{time} 12:00'}\n" for number, login, extension, time in rows)
+        f"Submitted for grading{extension and f' - Extension granted until: 2049-{extension} 23:59'},"
+        f"{time and f'2049-{time} 12:00'}\n" for number, login, extension, time in rows)
 
 
 class Records(TermTest):
@@ -84,12 +84,12 @@ class Layouts(TermTest):
 
     def test_blackboard(self):
         logins = ["a_doe", "b_doe"]
-        self.check({f"Lab_1_{login}_attempt_2027-03-01-09-30-00{end}": ECHO
+        self.check({f"Lab_1_{login}_attempt_2049-03-01-09-30-00{end}": ECHO
                     for login in logins for end in (".txt", "_echo.py", "_util.py")}, (logins, False))
         self.assertEqual(self.found("class.zip"), (logins, False))
 
     def test_brightspace(self):
-        names = [f"10{i}-77 - Student {login} - Mar 1, 2027 930 AM" for i, login in enumerate("AB")]
+        names = [f"10{i}-77 - Student {login} - Mar 1, 2049 930 AM" for i, login in enumerate("AB")]
         self.check({f"{name} - {file}": ECHO for name in names for file in ("my.py", "notes.pdf")}, (names, True))
 
     def test_a_prefix_for_each_student(self):

@@ -39,8 +39,8 @@ class Identities(TermTest):
     def test_regrade_drops_extension(self):
         self.put({**course(one="extension: b@example.org +7 days"),
                   "m": {"Pupil A_11_assignsubmission_file": BROKEN, "Pupil B_12_assignsubmission_file": GOOD},
-                  "n/Pupil B_11_assignsubmission_file": BROKEN, "n.csv": worksheet((11, "b", "2027-04-01 09:05")),
-                  "m.csv": worksheet((11, "a", "2027-03-12 09:05"), (12, "b", "2027-03-19 09:05"))})
+                  "n/Pupil B_11_assignsubmission_file": BROKEN, "n.csv": worksheet((11, "b", "2049-04-01 09:05")),
+                  "m.csv": worksheet((11, "a", "2049-03-12 09:05"), (12, "b", "2049-03-19 09:05"))})
         self.dlab("m", *ONE, "--roster", "m.csv", "--assignment", "Lab 1")
         tables = [self.output(name) for name in ("grades.csv", "moodle.csv", "moodle-worksheet.csv")]
         self.dlab("m/Pupil A_11_assignsubmission_file", "--labs", "one", "--regrade", "Pupil A_11")
@@ -111,17 +111,17 @@ class MismatchedFiles(TermTest):
     def put_resubmission(self, time):
         entry = "Pupil A_11_assignsubmission_file"
         self.put({**course(), f"first/{entry}": BROKEN, f"second/{entry}": GOOD,
-                  "1.csv": worksheet((11, "a", "2027-03-12 09:05")), "2.csv": worksheet((11, "a", time))})
+                  "1.csv": worksheet((11, "a", "2049-03-12 09:05")), "2.csv": worksheet((11, "a", time))})
         self.dlab("first", *ONE, "--roster", "1.csv")
 
     def test_an_old_download_with_a_new_worksheet(self):
-        self.put_resubmission("2027-03-13 09:05")
+        self.put_resubmission("2049-03-13 09:05")
         self.dlab("second", *ONE, "--roster", "2.csv")
         self.dlab("first", *ONE, "--roster", "2.csv")
         self.assertEqual(self.term("one"), {"a": "9"})
 
     def test_a_new_download_with_an_old_worksheet(self):
-        self.put_resubmission("2027-03-25 09:05")
+        self.put_resubmission("2049-03-25 09:05")
         said = self.dlab("second", *ONE, "--roster", "1.csv", status=3)
         for roster in ("2.csv", "1.csv"):
             self.dlab("second", *ONE, "--roster", roster)
@@ -129,18 +129,18 @@ class MismatchedFiles(TermTest):
         self.assertIn("still the time of its earlier attempt", said)
 
     def test_a_regrade_shows_its_own_lateness(self):
-        self.put_resubmission("2027-03-25 09:05")
+        self.put_resubmission("2049-03-25 09:05")
         self.assertIn("100% deducted", self.dlab("second", *ONE, "--roster", "2.csv"))
         self.assertNotIn("deducted", self.dlab("first", *ONE, "--regrade", "a"))
 
     def put_extension(self):
         head = ("Identifier,Full name,Email address,Last modified (submission),Status\n"
-                "Participant 11,Pupil A,a@example.org,2027-03-12 09:05,Submitted for grading\n"
+                "Participant 11,Pupil A,a@example.org,2049-03-12 09:05,Submitted for grading\n"
                 "Participant 12,Pupil B,b@example.org,")
-        late = head + "2027-03-19 09:05,Submitted for grading"
+        late = head + "2049-03-19 09:05,Submitted for grading"
         self.put({**course(), "first/Pupil A_11_assignsubmission_file": BROKEN,
                   "late/Pupil B_12_assignsubmission_file": GOOD, "1.csv": head + "-,No submission\n",
-                  "2.csv": late + " - Extension granted until: 2027-03-20 23:59\n",
+                  "2.csv": late + " - Extension granted until: 2049-03-20 23:59\n",
                   "withdrawn.csv": late + " - 6 days 9 hours late\n"})
 
     def test_a_merged_old_worksheet_withdraws_no_extension(self):

@@ -395,7 +395,7 @@ class MoodleFacts(PlatformTest):
         self.assertEqual(self.uploaded(site, "class", "--times", "times.csv"), {1: 9, 2: 9, 3: 10})
 
     def test_a_misspelt_extension_also_holds_the_slip_days_of_later_work(self):
-        policy, extension = "late: 10% per day\nslip days: 1\n", "extension: {}@example.org 2027-03-20"
+        policy, extension = "late: 10% per day\nslip days: 1\n", "extension: {}@example.org 2049-03-20"
         self.put({**course(policy, one=extension.format("aa")), "first": export("one", ("a", 5, GOOD), ("b", 0, GOOD)),
                   "second": export("two", ("a", 5, GOOD), first=3)})
         self.assertRegex(self.dlab("first", *ONE, status=3), r'an extension .*\n  Held back: Pupil A \("aa@example')

@@ -107,7 +107,7 @@ def by_gradescope(submission, folder, seed, packages):
     (folder / "source").chmod(0o700)
     shutil.copy(folder / "source/run_autograder", folder)
     (folder / "submission_metadata.json").write_text(json.dumps(
-        {"id": seed, "created_at": "2027-03-15T05:00:00-07:00", "users": [{"email": "a@example.org", "name": "A"}]}))
+        {"id": seed, "created_at": "2049-03-15T05:00:00-07:00", "users": [{"email": "a@example.org", "name": "A"}]}))
     output = in_container(folder, packages, "sh", "/autograder/run_autograder", env=submission.settings)
     report = read_json(folder / "results/results.json")
     assert "score" in report or not report.get("tests"), "without a score, Gradescope adds up the tests"

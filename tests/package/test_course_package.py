@@ -83,7 +83,7 @@ class Packages(unittest.TestCase):
         """As root if possible, as on Gradescope, and with a dlab that has no solutions."""
         folder = Path(tempfile.mkdtemp(dir=self.top), "autograder")
         folder.parent.chmod(0o755)
-        metadata = {"created_at": "2027-03-15T05:00:00.365935-07:00", "users": [{"email": email, "name": "A"}]}
+        metadata = {"created_at": "2049-03-15T05:00:00.365935-07:00", "users": [{"email": email, "name": "A"}]}
         write(folder, {"submission": submission, "submission_metadata.json": json.dumps(metadata)})
         with zipfile.ZipFile(archive) as files:
             files.extractall(folder / "source", [name for name in files.namelist() if not name.startswith("dlab/")])
@@ -96,7 +96,7 @@ class Packages(unittest.TestCase):
         archives = self.students.parent / "gradescope"
         results = self.autograde(archives / "warm-up.zip", work(FORGETFUL))
         self.assertEqual(results["score"], 38.4, results)  # 48 points, 3 days late, of which one is free
-        self.assertIn("Submitted Mon 2027-03-15 08:00:00 EDT, according to Gradescope", results["output"])
+        self.assertIn("Submitted Mon 2049-03-15 08:00:00 EDT, according to Gradescope", results["output"])
         self.assertEqual([("LOG-OF" in test["output"], test["status"]) for test in results["tests"][2:]],
                          [(True, "failed"), (False, "failed")])
         self.assertEqual(self.autograde(archives / "warm-up.zip", work(), "extended@example.org")["score"], 72)
