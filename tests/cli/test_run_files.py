@@ -3,6 +3,7 @@
 import contextlib
 import os
 import random
+import shutil
 import signal
 import sqlite3
 import struct
@@ -98,6 +99,24 @@ class RunFiles(Case):
         run(sys.executable, "-c", DIES_WHILE_WRITING, self.work / "run.db")
         self.assertTrue((self.work / "run.db-journal").exists())
         self.assertEqual(self.dlab("replay run.db --json"), events)
+
+    def test_a_killed_run_can_be_moved_once_it_has_been_opened(self):
+        live = self.start("killed.db", "sim")
+        print("n1 write key=1 value=77", file=live.stdin, flush=True)
+        eventually(lambda: self.has_call("killed.db"), "a request in the file")
+        live.kill()
+        live.wait()
+        shutil.copy(self.work / "killed.db", self.work / "early.db")
+        self.assertIn("early.db-wal", self.says("replay early.db", status=3))
+        events = self.dlab("replay killed.db --raw")
+        (self.work / "killed.db").rename(self.work / "moved.db")
+        self.assertEqual(self.dlab("replay moved.db --raw"), events)
+
+    def test_a_repeated_run_goes_to_the_end_and_does_not_replace_its_source(self):
+        self.dlab("run quorum -f sim --store a.db -- ./node", typed="load 10/s\ngo 1s\n")
+        self.dlab("run --from a.db --store b.db -- ./node")
+        self.dlab("run --from a.db --at 0.5 --store ./a.db -- ./node", status=2)
+        self.assertEqual(*(self.dlab(f"export {name} --as edn").count(":invoke") for name in ("a.db", "b.db")))
 
     def test_a_strangers_journal_deletes_nothing(self):
         self.dlab("run quorum -f sim --store run.db -- ./node", typed="load 100/s\ngo 1s\n")

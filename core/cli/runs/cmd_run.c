@@ -548,6 +548,15 @@ static void warn_if_foreign(struct store_run *r)
 	free(origin);
 }
 
+static int64_t last_event_ns(struct store_run *r)
+{
+	struct arena text = { 0 };
+	struct event last = { 0 };
+	store_page(r, store_events(r), &last, 1, &text, &(struct err){ "" });
+	arena_done(&text);
+	return last.t_ns;
+}
+
 /* A test is left at that time; but a run that is a fork itself was left before,
  * and what was typed since is repeated. */
 static int play_fork(struct rerun *a, struct store_run *r, const struct options *o, const char *runs)
@@ -562,6 +571,8 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 	if (store_meta_get(r, STORE_FORWARDED).s)
 		return cmd_usage(&cmd_run, "a run that served its nodes' own ports cannot be repeated, because the clients' "
 			"bytes are not stored");
+	if (o->store && path_same_file(o->store, o->origin))
+		return cmd_usage(&cmd_run, "--store would replace the run that --from repeats; choose another name");
 	if (o->serve.is_on && lab == &lab_raw)
 		return cmd_usage(&cmd_run, "socket servers can be served only in a new run, without --from");
 	if (at_ns > full_ns)
@@ -572,7 +583,7 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 		return cmd_world(&e);
 	}
 	if (script.until_ns == INT64_MAX)
-		script.until_ns = script.n ? script.line[script.n - 1].t_ns : 0;
+		script.until_ns = last_event_ns(r);
 	struct slice stored = node_settings_of_run(store_meta_get(r, STORE_OPTIONS));
 	char *config = stored.n ? xasprintf("%.*s", SLICE_ARG(stored)) : NULL;
 	if (free_play) {

@@ -70,16 +70,31 @@ static bool is_plain_journal(const char *path)
 	return was_read && strcmp(end, mark) != 0;
 }
 
+/* The file keeps its timestamp, which decides which run is the latest. Without the right to write, nothing happens. */
+static void repair(const char *path, const char *sql)
+{
+	struct stat before;
+	sqlite3 *writer = NULL;
+	if (stat(path, &before) != 0)
+		return;
+	if (sqlite3_open_v2(path, &writer, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK)
+		sqlite3_exec(writer, sql, NULL, NULL, NULL);
+	sqlite3_close(writer);
+	utimensat(AT_FDCWD, path, (const struct timespec[]){ before.st_atim, before.st_mtim }, 0);
+}
+
 void db_roll_back(sqlite3 *reader)
 {
 	const char *path = sqlite3_db_filename(reader, "main");
-	sqlite3 *writer = NULL;
 	sqlite3_exec(reader, "PRAGMA schema_version", NULL, NULL, NULL);
 	if (sqlite3_extended_errcode(reader) == SQLITE_READONLY_ROLLBACK &&
-		is_plain_journal(sqlite3_filename_journal(path)) &&
-		sqlite3_open_v2(path, &writer, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK)
-		sqlite3_exec(writer, "PRAGMA schema_version", NULL, NULL, NULL);
-	sqlite3_close(writer);
+		is_plain_journal(sqlite3_filename_journal(path)))
+		repair(path, "PRAGMA schema_version");
+}
+
+void db_merge_wal(sqlite3 *reader)
+{
+	repair(sqlite3_db_filename(reader, "main"), "PRAGMA schema_version; PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
 /* Only the first byte, which SQLite never locks. On NFS, flock would lock the whole file and block SQLite. */

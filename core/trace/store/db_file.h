@@ -15,6 +15,8 @@ const char *db_journal_sql(const char *path);
 
 /* A read-only connection cannot read a file whose writer was killed in a transaction. This rolls that one back. */
 void db_roll_back(sqlite3 *reader);
+/* Moves what a killed writer left in the WAL into the file itself, so that the file can be copied alone. */
+void db_merge_wal(sqlite3 *reader);
 
 /* Marks the file as being written, until the returned descriptor is closed; -1 if it cannot. Close it after the
  * database, because closing any descriptor of a file releases SQLite's locks on it. */
