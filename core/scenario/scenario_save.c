@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "file_format.h"
 #include "files.h"
 #include "node_settings.h"
 #include "portable_command.h"
@@ -231,8 +232,8 @@ int recording_save(struct recording *r, struct slice file, int64_t end_ns, struc
 		buf_str(&r->steps, "go 1ns\n"); /* a demo keeps the exact times only up to its last `go` */
 	if (r->lanes->has_own_names && !r->servers)
 		rc = err_set(e, "a scenario cannot start a Compose project; pipe your commands into `dlab run` instead");
-	else if (!*path)
-		rc = err_set(e, "name the file, as in `save crash" SCENARIO_EXTENSION "`");
+	else if (!*path || file_name_misleads(path, ""))
+		rc = err_set(e, "name a scenario file, as in `save crash" SCENARIO_EXTENSION "`");
 	else if (*r->problem.text)
 		rc = err_set(e, "%s", r->problem.text);
 	else if (file_exists(path))

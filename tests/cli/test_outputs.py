@@ -33,7 +33,8 @@ class Outputs(Case):
         self.assertIn("dlab test echo -t one", failure.text)
 
     def test_a_name_that_promises_another_format_is_refused(self):
-        self.dlab("run", "-f", "sim", "--store", "run.db", "--", sys.executable, "-c", NODE, typed="go 10\n")
+        self.dlab("run", "-f", "sim", "--store", "run.db", "--", sys.executable, "-c", NODE, status=None,
+                  typed="go 10\nsave out.html\n")
         exports = {"json": ".json", "otlp": ".json", "svg": ".svg", "plot": ".svg", "html": ".html .htm",
                    "player": ".html .htm", "edn": ".edn", "mermaid": "", "shiviz": ""}
         commands = {"demo cap --record": ".svg .html .htm .db", "open run.db --still": ".svg", "run --store": ".db",

@@ -8,6 +8,7 @@
 #include "arguments.h"
 #include "catalogue.h"
 #include "course_view.h"
+#include "file_format.h"
 #include "file_list.h"
 #include "live_workloads.h"
 #include "server_lab.h"
@@ -36,7 +37,7 @@ int cmd_usage(const struct command *c, const char *fmt, ...)
 
 int cmd_check_output_name(const struct command *c, const char *what, const char *path, const char *formats)
 {
-	if (!output_name_misleads(path, formats))
+	if (!file_name_misleads(path, formats))
 		return 0;
 	return cmd_usage(c, "--%s does not write %s files. Choose a name with one of these endings: %s", what,
 		path_extension(path), formats);

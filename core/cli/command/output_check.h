@@ -1,4 +1,4 @@
-/* output_check.h - which names an option such as -o or --store accepts, and which files it may replace. */
+/* output_check.h - which existing files an option such as -o or --store may replace. */
 #ifndef DLAB_OUTPUT_CHECK_H
 #define DLAB_OUTPUT_CHECK_H
 
@@ -11,7 +11,5 @@ enum output_kind {
 
 /* Why the output must not be written there, as in "is a database"; or NULL. Static. */
 const char *output_obstacle(enum output_kind, const char *path);
-/* Whether the name's extension stands for a well-known format that is not among `formats`, such as ".svg .html". */
-bool output_name_misleads(const char *path, const char *formats);
 
 #endif
