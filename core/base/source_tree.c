@@ -17,7 +17,7 @@ bool is_source_file(const char *path)
 		word_in(path_name(path), "Makefile GNUmakefile Cargo.toml dlab.json");
 }
 
-bool source_tree_omits(const char *name, bool is_folder)
+static bool is_left_out(const char *name, bool is_folder)
 {
 	static const char folders[] = "@(.*|bin|build|target|node_modules|__pycache__|venv)";
 	/* vim creates the file 4913 to see whether it may write. */
@@ -38,7 +38,7 @@ void source_tree_walk(const char *root, const char *subfolder, source_visitor *v
 		linked_entries = link ? linked_entries + 1 : 0;
 		bool is_folder = f->fts_info == FTS_D;
 		if (f->fts_level > 0 && (f->fts_level > DEPTH_MAX || linked_entries > LINKED_ENTRIES_MAX ||
-			source_tree_omits(f->fts_name, is_folder)))
+			is_left_out(f->fts_name, is_folder)))
 			fts_set(tree, f, FTS_SKIP);
 		else if (f->fts_info == FTS_F)
 			visit(ctx, f->fts_path + strlen(root) + 1, f->fts_statp);

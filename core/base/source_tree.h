@@ -17,8 +17,6 @@ typedef void source_visitor(void *ctx, const char *path, const struct stat *);
 void source_tree_walk(const char *root, const char *subfolder, source_visitor *, void *ctx);
 /* The same files, sorted. */
 struct file_list source_tree_list(struct arena *, const char *root);
-/* Whether a file or folder of this name is left out. */
-bool source_tree_omits(const char *name, bool is_folder);
 /* Whether its name is that of source code or of a build configuration. */
 bool is_source_file(const char *path);
 

@@ -41,7 +41,7 @@ static int copy_linked_code(struct node_copy *c, struct arena *a, const char *li
 	bool is_folder = file_is_folder(real);
 	const char *folder = is_folder ? real : path_parent(a, real);
 	struct file_list files = is_folder ? source_tree_list(a, link) : file_list_entries(a, folder);
-	int rc = 0;
+	int rc = folder_make(arena_printf(a, "%s" LINKED_FOLDER "%s", c->cwd, folder), e);
 	for (size_t i = 0; i < files.n && rc == 0; i++) {
 		const char *from = path_join(a, folder, files.path[i]);
 		if (is_folder || is_source_file(from))
@@ -56,7 +56,8 @@ static int copy_link(struct node_copy *c, struct arena *a, const char *from, con
 {
 	const char *root = c->request->workspace->root;
 	char *real = realpath(from, NULL), *target = real, unresolved[PATH_MAX] = "";
-	bool is_code = file_is_folder(from) ? !source_tree_omits(path_name(from), true) : is_source_file(from);
+	bool is_installed = *path_name(from) == '.' || word_in(path_name(from), "node_modules venv");
+	bool is_code = file_is_folder(from) ? !is_installed : is_source_file(from);
 	int rc = 0;
 	if (!real) { /* the build may create its target */
 		rc = readlink(from, unresolved, sizeof unresolved - 1) > 0 ? 0 : err_errno(e, "cannot read %s", from);

@@ -301,8 +301,10 @@ class WithoutSandbox(Case):
             (self.work / "documents" / name).write_text("mine")
         (self.work / "vandal.py").write_text(f"FOLDER = {str(self.work / 'documents')!r}{VANDAL}")
         (self.work / "tally/node.py").write_text(f'exec(open("vandal.py").read())\n{NODE}')
+        (self.folder / "programs").mkdir()
+        (self.work / "bin").symlink_to(self.folder / "programs")  # the build must get its own
         (self.work / "dlab.json").write_text(json.dumps({"labs": {"tally": {
-            "run": ["python3", "-S", "tally/node.py"], "build": ["python3", "-S", "vandal.py"]}}}))
+            "run": ["python3", "-S", "tally/node.py"], "build": ["sh", "-c", "python3 -S vandal.py && touch bin/x"]}}}))
         self.before = contents(self.work)
 
     def test_builds_the_search_and_attacks_write_only_to_the_copy(self):
