@@ -78,6 +78,17 @@ class CurrentBuild(Case):
         restore(source, '"by_hand"', '"echo_ok"')
         self.assertNotIn("by_hand", self.output(folder))
 
+    def test_a_wrapper_script_keeps_its_date(self):
+        folder = self.workspace("c")
+        (folder / "start").write_text("#!/bin/sh\nexec bin/echo\n")
+        (folder / "start").chmod(0o755)
+        written = (folder / "start").stat().st_mtime_ns
+        (folder / "dlab.json").write_text((folder / "dlab.json").read_text().replace('["bin/echo"]', '["./start"]'))
+        self.output(folder)
+        restore(folder / "echo/echo.c", '"echo_ok"', '"restored_ok"')
+        self.assertIn("restored_ok", self.output(folder))
+        self.assertEqual((folder / "start").stat().st_mtime_ns, written)
+
     def test_a_file_that_make_does_not_know(self):
         folder = self.workspace("c")
         source = folder / "echo/echo.c"

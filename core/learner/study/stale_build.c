@@ -65,9 +65,9 @@ static void write_record(struct build_check *c, const char *file, bool made_prod
 	json_decref(record);
 }
 
-static void backdate(const char *path, int64_t seconds)
+static void backdate(const char *path, int64_t ns)
 {
-	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT }, { .tv_sec = seconds } };
+	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT }, { ns / NS_PER_S, ns % NS_PER_S } };
 	utimensat(AT_FDCWD, path, times, 0);
 }
 
@@ -82,7 +82,7 @@ static void backdate_crates(struct build_check *c)
 		for (size_t k = 0; k < files.n; k++)
 			if (starts_with(files.path[k], "dep-"))
 				backdate(path_join(&c->arena, folder, files.path[k]),
-					c->oldest_hidden_ns / NS_PER_S - COARSEST_TIMESTAMP_S);
+					(c->oldest_hidden_ns / NS_PER_S - COARSEST_TIMESTAMP_S) * NS_PER_S);
 	}
 }
 
@@ -126,7 +126,7 @@ static bool outdate_product(struct build_check *c, const json_t *record)
 	if (c->product && c->has_lost_source && is_ours)
 		unlink(c->product);
 	else if (c->product && c->has_changed)
-		backdate(c->product, LONG_AGO_S);
+		backdate(c->product, LONG_AGO_S * NS_PER_S);
 	return is_ours;
 }
 
@@ -157,13 +157,17 @@ int build_current_sources(const struct workspace *w, const char *lab, run_comman
 	const char *latest = arena_printf(&c.arena, "%s/builds/.sources", w->state);
 	json_decref(compare_with_record(&c, latest, false));
 	json_t *record = compare_with_record(&c, own, true);
+	int64_t original_ns = modified_ns(c.product);
 	bool was_ours = outdate_product(&c, record);
 	int64_t before_ns = modified_ns(c.product);
 	int rc = c.oldest_hidden_ns == INT64_MAX ? build_and_keep_warnings(w, lab, run, e) :
 		build_from_scratch(&c, w, lab, run, e);
 	write_record(&c, latest, false);
+	bool is_ours = was_ours || modified_ns(c.product) != before_ns;
+	if (rc == 0 && !is_ours && before_ns != original_ns) /* it is the user's own file, such as a wrapper script */
+		backdate(c.product, original_ns);
 	if (rc == 0)
-		write_record(&c, own, was_ours || modified_ns(c.product) != before_ns);
+		write_record(&c, own, is_ours);
 	json_decref(record);
 	json_decref(c.sources);
 	arena_done(&c.arena);
