@@ -68,20 +68,20 @@ static int check_network(struct compose_project *p, const json_t *existing, stru
 	return 0;
 }
 
-static int check_each(struct docker *d, struct compose_project *p, const char *path,
+static int check_each(struct compose_project *p, const char *path,
 	int (*check)(struct compose_project *, const json_t *, struct err *), struct err *e)
 {
 	json_t *things = NULL;
-	int rc = docker_do(d, "GET", NULL, &things, e, "%s", path);
+	int rc = docker_do(p->docker, "GET", NULL, &things, e, "%s", path);
 	for (size_t i = 0; i < json_array_size(things) && rc == 0; i++)
 		rc = check(p, json_array_get(things, i), e);
 	json_decref(things);
 	return rc;
 }
 
-int compose_resolve_clashes(struct docker *d, struct compose_project *p, struct err *e)
+int compose_resolve_clashes(struct compose_project *p, struct err *e)
 {
-	if (check_each(d, p, "/containers/json?all=1", check_container, e) != 0)
+	if (check_each(p, "/containers/json?all=1", check_container, e) != 0)
 		return -1;
-	return check_each(d, p, "/networks", check_network, e);
+	return check_each(p, "/networks", check_network, e);
 }

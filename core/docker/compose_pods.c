@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/file.h>
 #include <sys/socket.h>
 
 #include "docker_sweep.h"
@@ -85,6 +86,7 @@ static int create_containers(struct pods *p, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
 	int rc = compose_run(&p->cluster->compose->cli, command_for(p, "create", &text), NULL, NULL, e);
+	flock(p->cluster->compose->folder_lock, LOCK_UN);
 	buf_done(&text);
 	if (rc != 0 && docker_error_is_subnet_conflict(e))
 		return err_wrap(e, "a subnet of the project overlaps an existing network (see `docker network ls`)");

@@ -1,9 +1,12 @@
 #include "compose_project.h"
 
 #include <ctype.h>
+#include <fcntl.h>
 #include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 #include "docker_image.h"
 #include "docker_pods.h"
@@ -251,41 +254,40 @@ static void find_separator(struct compose_project *p)
 	buf_done(&images);
 }
 
-static bool has_image(struct docker *d, const struct compose_project *p, const struct compose_node *node)
+static bool has_image(const struct compose_project *p, const struct compose_node *node)
 {
 	char *image = compose_image_of(p, node);
-	bool exists = docker_do(d, "GET", NULL, NULL, &(struct err){ "" }, "/images/%s/json", image) == 0;
+	bool exists = docker_do(p->docker, "GET", NULL, NULL, &(struct err){ "" }, "/images/%s/json", image) == 0;
 	free(image);
 	return exists;
 }
 
 /* As in `docker compose up`, an image that exists is used as it is, unless pull_policy says otherwise. */
-static bool needs_image(struct docker *d, const struct compose_project *p, const struct compose_node *node)
+static bool needs_image(const struct compose_project *p, const struct compose_node *node)
 {
-	return word_in(json_text(node->definition, "pull_policy"), "always build") || !has_image(d, p, node);
+	return word_in(json_text(node->definition, "pull_policy"), "always build") || !has_image(p, node);
 }
 
 /* The order of `docker compose up`. PULL is last, because a service may use the image that another one builds. */
 enum fetch_step { PULL_INSTEAD_OF_BUILD, BUILD, PULL, FETCH_STEPS };
 
-static bool is_fetched_in(enum fetch_step step, struct docker *d, const struct compose_project *p,
-	const struct compose_node *node)
+static bool is_fetched_in(enum fetch_step step, const struct compose_project *p, const struct compose_node *node)
 {
 	const char *policy = json_text(node->definition, "pull_policy");
 	if (!json_get(node->definition, "build"))
-		return step == PULL && needs_image(d, p, node);
+		return step == PULL && needs_image(p, node);
 	if (step == PULL_INSTEAD_OF_BUILD)
-		return json_get(node->definition, "image") && !word_in(policy, "build never") && needs_image(d, p, node);
-	return step == BUILD && (strcmp(policy, "build") == 0 || !has_image(d, p, node));
+		return json_get(node->definition, "image") && !word_in(policy, "build never") && needs_image(p, node);
+	return step == BUILD && (strcmp(policy, "build") == 0 || !has_image(p, node));
 }
 
-static int fetch_images(struct docker *d, const struct compose_project *p, enum fetch_step step, struct err *e)
+static int fetch_images(const struct compose_project *p, enum fetch_step step, struct err *e)
 {
 	const char *verb = step == BUILD ? "build" : "pull";
 	struct buf names = BUF_EMPTY;
 	json_t *words = json_pack("[s]", verb);
 	for (const struct compose_node *node = p->node; node < p->node + p->nodes; node++) {
-		if (node->replica > 1 || !is_fetched_in(step, d, p, node))
+		if (node->replica > 1 || !is_fetched_in(step, p, node))
 			continue;
 		json_array_append_new(words, json_string(node->service));
 		buf_printf(&names, "%s%s", names.n ? ", " : "", node->service);
@@ -306,10 +308,10 @@ static int fetch_images(struct docker *d, const struct compose_project *p, enum 
 
 /* --- advice --- */
 
-static void warn_of_old_builds(struct docker *d, const struct compose_project *p)
+static void warn_of_old_builds(const struct compose_project *p)
 {
 	for (const struct compose_node *node = p->node; node < p->node + p->nodes; node++)
-		if (json_get(node->definition, "build") && !needs_image(d, p, node)) {
+		if (json_get(node->definition, "build") && !needs_image(p, node)) {
 			printf("Using the images that are already built. After you change the code, run `docker compose build`.\n");
 			return;
 		}
@@ -335,31 +337,34 @@ bool compose_network_is_named(const struct compose_project *p, const char *key, 
 	return is_named;
 }
 
-static int prepare(struct compose_project *p, struct docker *d, struct err *e)
+static int prepare(struct compose_project *p, struct err *e)
 {
-	if (compose_cli_find(&p->cli, docker_socket(d), e) != 0 || check_own_container(d, e) != 0)
+	if (compose_cli_find(&p->cli, docker_socket(p->docker), e) != 0 || check_own_container(p->docker, e) != 0)
 		return -1;
 	if (read_config(p, e) != 0 || add_nodes(p, e) != 0 || check_networks(p, e) != 0)
 		return -1;
 	add_ports(p);
 	find_separator(p);
-	docker_sweep_or_warn(d); /* the leftovers of a killed run may hold the project's names */
-	if (compose_resolve_clashes(d, p, e) != 0)
+	/* Runs that start together take turns, so that the later one finds the containers of the earlier one. */
+	p->folder_lock = open(p->folder, O_RDONLY | O_CLOEXEC);
+	flock(p->folder_lock, LOCK_EX);
+	docker_sweep_or_warn(p->docker); /* the leftovers of a killed run may hold the project's names */
+	if (compose_resolve_clashes(p, e) != 0)
 		return -1;
 	warn_of_host_route(p);
-	warn_of_old_builds(d, p);
+	warn_of_old_builds(p);
 	for (enum fetch_step step = 0; step < FETCH_STEPS; step++)
-		if (fetch_images(d, p, step, e) != 0)
+		if (fetch_images(p, step, e) != 0)
 			return -1;
-	return docker_prepare_images(d, NULL, e);
+	return docker_prepare_images(p->docker, NULL, e);
 }
 
 struct compose_project *compose_project_open(const json_t *files, const json_t *profiles, struct err *e)
 {
 	struct compose_project *p = xcalloc(1, sizeof *p);
-	struct docker *d = choose_files(p, files, profiles, e) == 0 ? docker_open(e) : NULL;
-	int rc = d ? prepare(p, d, e) : -1;
-	docker_close(d);
+	p->folder_lock = -1;
+	p->docker = choose_files(p, files, profiles, e) == 0 ? docker_open(e) : NULL;
+	int rc = p->docker ? prepare(p, e) : -1;
 	fflush(stdout);
 	if (rc == 0)
 		return p;
@@ -371,6 +376,8 @@ void compose_project_close(struct compose_project *p)
 {
 	if (!p)
 		return;
+	close(p->folder_lock);
+	docker_close(p->docker);
 	compose_cli_done(&p->cli);
 	json_decref(p->options);
 	json_decref(p->config);

@@ -78,8 +78,10 @@ struct compose_port {
 
 struct compose_project {
 	struct compose_cli cli;
+	struct docker *docker; /* owned */
 	json_t *options;  /* owned; Compose's arguments that select the files and profiles */
 	char *folder;     /* owned; where .env is */
+	int folder_lock;  /* owned, or -1; held from the check for clashes until the run's containers exist */
 	json_t *config;   /* owned */
 	const char *name; /* borrowed from the config */
 	char separator;   /* between the project and the service in the name of a built image */
@@ -118,7 +120,7 @@ static inline bool compose_is_external(const json_t *network_or_volume)
 
 /* Changes nothing in the engine. In the project, it marks the container names that are taken, and makes the networks
  * that exist external. The error says what the user can do, which is never to remove something. */
-int compose_resolve_clashes(struct docker *, struct compose_project *, struct err *);
+int compose_resolve_clashes(struct compose_project *, struct err *);
 
 /* --- compose_data.c: finds other containers that write to a service's data, which two servers would corrupt.
  *

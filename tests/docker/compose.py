@@ -402,6 +402,71 @@ def a_single_file_is_data_too():
         compose("down", "-t", "0")
 
 
+def a_renamed_folder_is_still_in_use(who):
+    """An ordinary user cannot look into a container through /proc, and nor can root without its capabilities."""
+    if os.geteuid() != 0 and who == "root":
+        return tally.skip("a renamed folder, as root", "it needs root")
+    wrapper = ["setpriv", "--bounding-set=-all"] if os.geteuid() == 0 and who == "user" else []
+
+    def attempt(folder, status, **services):
+        os.chdir(f"../{folder}")
+        write_project(**services)
+        return dlab("run --compose", prefix=wrapper, typed="state\n", status=status,
+                    env={"COMPOSE_PROJECT_NAME": f"{PROJECT}-{folder}"}).unwrapped
+
+    db = {"volumes": ["./data:/data"]}
+    for folder in "old", "unrelated":
+        Path(folder, "data").mkdir(parents=True)
+    os.chdir("old")
+    write_project(db=db)
+    try:
+        compose("up", "-d")
+        if who == "user":
+            attempt("unrelated", 0, db=db)
+        os.rename("../old", "../new")
+        assert f"{PROJECT}-db-1 writes to" in attempt("new", 3, db=db)
+        attempt("new", 0, backup={"volumes": ["./data:/source"]})
+        if who == "root":
+            attempt("unrelated", 0, db=db)
+    finally:
+        compose("-p", PROJECT, "down", "-t", "0")
+
+
+def a_service_yields_after_its_folder_is_renamed():
+    Path("old").mkdir()
+    os.chdir("old")
+    write_project(db=saver("db"))
+    try:
+        with started("db") as cluster:
+            os.rename("../old", "../new")
+            compose("create")
+            cluster.wait(lambda: "Two copies of db" in cluster.output(), "the service to stop for a new copy")
+            eventually(Path("data/saved").exists, "the service to save")
+    finally:
+        compose("down", "-t", "0")
+
+
+def one_of_two_simultaneous_runs_refuses():
+    """The folder of the data does not exist until a service starts."""
+    write_project(db=saver("db"))
+    with contextlib.ExitStack() as held:
+        runs = {}
+        for name in "first", "second":
+            Path(name).mkdir()
+            os.chdir(name)
+            runs[name] = held.enter_context(contextlib.closing(Cluster()))
+            os.chdir("..")
+        refused, = eventually(lambda: [name for name in runs if runs[name].process.poll() is not None], "a refusal")
+        assert runs.pop(refused).process.returncode == 3
+        assert "quit the other dlab run" in " ".join(Path(refused, "output").read_text().split())
+        (name, cluster), = runs.items()
+        os.chdir(name)
+        cluster.wait_for_start()
+        cluster.wait(lambda: "ready" in cluster.events("db", "log"), "db to be ready")
+        assert "copies" not in cluster.output()
+    assert Path("../data/saved").read_text() == "db\n"
+
+
 # --- what `docker compose up` accepts ---
 
 def unusual_settings_reach_the_engine():
@@ -487,6 +552,8 @@ CHECKS = [(whole_project,), (a_killed_dlab_leaves_only_the_users_own,), (stopped
           *[(ctrl_c_kills_a_service_that_does_not_stop, where) for where in ("prompt", "dashboard")],
           *[(a_service_yields_to_its_copy, source) for source in ("./data", *soak("rows"))],
           (only_writable_mounts_cannot_be_shared,), (a_single_file_is_data_too,),
+          *[(a_renamed_folder_is_still_in_use, who) for who in ("user", "root")],
+          (a_service_yields_after_its_folder_is_renamed,), (one_of_two_simultaneous_runs_refuses,),
           (unusual_settings_reach_the_engine,), (an_image_is_pulled_before_it_is_built,),
           (a_hook_runs_once_for_all_replicas,), (errors_name_their_cause,), (a_missing_or_old_compose_is_named,)]
 
