@@ -3,6 +3,8 @@
 #define DIGITS "0123456789"
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define LETTERS CAPITALS "abcdefghijklmnopqrstuvwxyz"
+#define RESP_STRINGS "$=!"
+#define RESP_LISTS "*%~>|"
 
 enum { STATUS_DIGITS = 3, UTF8_TAIL_MAX = 3 };
 
@@ -98,28 +100,38 @@ static struct slice without_protocol_version(struct slice line)
 	return line;
 }
 
-/* A line such as "$5" only announces the size of what follows. */
-static bool is_size_line(struct slice line)
+/* The number in a line such as "$5", if it begins with one of these signs; or -1. */
+static int64_t announced_size(struct slice line, const char *signs)
 {
-	return line.n && payload_span(line, LETTERS DIGITS) == 0 &&
-		1 + payload_span(payload_skip(line, 1), DIGITS) == line.n;
+	int64_t size;
+	return payload_span(line, signs) && slice_int(payload_skip(line, 1), &size) ? size : -1;
 }
 
-/* If the first line only gives a size, with a sign or in hexadecimal, the lines after it say more. */
+/* If the first line only gives a size, as in Redis's protocol or in hexadecimal, the lines after it say more. A string
+ * extends over its announced size, whatever it looks like, unless hiding a secret has changed that size. */
 void payload_print_label(struct buf *b, struct slice text)
 {
-	struct slice first = payload_take_line(&text);
+	struct slice first = payload_take_line(&(struct slice){ text.s, text.n });
 	bool is_hexadecimal = payload_span(first, DIGITS) && payload_span(first, DIGITS "abcdef") == first.n;
-	for (int sizes = 0; text.n && (is_size_line(first) || is_hexadecimal);) {
+	bool has_sizes = is_hexadecimal || announced_size(first, RESP_STRINGS RESP_LISTS) >= 0;
+	if (is_hexadecimal)
+		payload_take_line(&text);
+	const char *separator = " ";
+	for (int64_t string_left = 0; has_sizes && text.n;) {
+		size_t before = text.n;
 		struct slice line = payload_take_line(&text);
-		if (!line.n || is_size_line(line)) {
-			sizes++;
+		if (string_left > 0) {
+			string_left = memmem(line.s, line.n, "(hidden)", 8) ? 0 : string_left - (int64_t)(before - text.n);
+		} else if (announced_size(line, RESP_LISTS) > 0) {
+			separator = "; ";
 			continue;
+		} else if ((string_left = announced_size(line, RESP_STRINGS)) >= 0) {
+			line = string_left ? SLICE("") : SLICE("\"\"");
 		}
-		if (b->n)
-			buf_str(b, sizes > 1 ? "; " : " "); /* a size of sizes begins another list */
-		buf_slice(b, line);
-		sizes = 0;
+		if (line.n) {
+			buf_printf(b, "%s%.*s", b->n ? separator : "", SLICE_ARG(line));
+			separator = " ";
+		}
 	}
 	if (b->n == 0)
 		buf_slice(b, without_protocol_version(first));

@@ -28,6 +28,20 @@ def nats_with_header(header):
     return b"HPUB orders %d %d\r\n%shi\r\n" % (len(headers), len(headers) + 2, headers)
 
 
+def post(body):
+    return b"POST / HTTP/1.1\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
+
+
+def chunked(*chunks):
+    body = b"".join(b"%x\r\n%s\r\n" % (len(chunk), chunk) for chunk in (*chunks, b""))
+    return b"POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + body
+
+
+def rejected_sql(password):
+    return (LOGIN + postgres(b"Q", b"ALTER ROLE a PASSWORD %s\0" % password),
+            postgres(b"E", b'SERROR\0Msyntax error at or near "%s"\0\0' % password) + postgres(b"Z", b"I"))
+
+
 OK, HTTP_OK = b"+OK\r\n", b"HTTP/1.1 204 No Content\r\n\r\n"
 NATS, LOGIN = b'CONNECT {"verbose":false}\r\n', postgres(b"", b"\0\3\0\0user\0lab\0\0")
 UPGRADE = b"Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n"
@@ -53,6 +67,17 @@ CONVERSATIONS = {
     "sql": lambda s: (LOGIN + postgres(b"Q", b"SELECT dblink('postgres://lab:%s@n3/db')\0" % s), postgres(b"Z", b"I")),
     "json": lambda s: (b'{"type":"join","url":"amqp://lab:%s@n3"}\n' % s, b'{"type":"ok"}\n'),
     "text": lambda s: (b"SEND STOMP\nauthorization:%s\n\n" % s, b"see redis://:%s@n3\n" % s),
+    "hash": lambda s: (redis(b"HSET", b"u", b"password", s), redis(b"name", b"lab", b"password", s)),
+    "form": lambda s: (post(b'--b\r\nContent-Disposition: form-data; name="password"\r\n\r\n%s\r\n--b--' % s), HTTP_OK),
+    "encoded": lambda s: (b"GET /?db=pg%%3A%%2F%%2Flab%%3A%s%%40n3 HTTP/1.1\r\n\r\n" % s, HTTP_OK),
+    "nested": lambda s: (b"GET /?next=%%2Fa%%3Faccess_token%%3D%s HTTP/1.1\r\n\r\n" % s, HTTP_OK),
+    "xml": lambda s: (post(b"<login><password>%s</password></login>" % s), HTTP_OK),
+    "pairs": lambda s: (post(b'[["Authorization","Bearer %s"]]' % s), HTTP_OK),
+    "openid": lambda s: (post(b'{"id_token":"%s"}' % s), HTTP_OK),
+    "chunks": lambda s: (chunked(b"{", b'"password"', b": ", b'"%s"' % s, b"}"), HTTP_OK),
+    "quoted": lambda s: rejected_sql(b'"%s"' % s),
+    "unquoted": rejected_sql,
+    "token": lambda s: (b'{"type":"join","url":"nats://%s@n3:4222"}\n' % s, b'{"type":"ok"}\n'),
     "binary": lambda s: (b"\1\0\0\0\x20\0lab\0" + s, b"\1\0"),
 }
 

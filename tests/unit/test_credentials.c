@@ -41,6 +41,27 @@ static const struct { struct slice opening, bytes; const char *label; } cases[] 
 	CASE(POSTGRES, "Q\0\0\0\x23" "ALTER ROLE a PASSWORD 'Z''Z\nZ'\0", "ALTER ROLE a PASSWORD (hidden)"),
 	CASE(POSTGRES, "Q\0\0\0\x21" "SELECT f('pg://u:ZZZZ@h', 1)\0", "SELECT f('pg://u:(hidden)@h', 1)"),
 	CASE("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "\0\0\x0c\1\5\0\0\0\1\x82\x84\x57\x08" Z8, "GET /"),
+	CASE("", "*6\r\n$4\r\nHSET\r\n$1\r\nu\r\n$8\r\npassword\r\n$3\r\nZ Z\r\n$3\r\nage\r\n$1\r\n7\r\n",
+		"HSET u password (hidden) age 7"),
+	CASE("", "*2\r\n$3\r\nGET\r\n$8\r\npassword\r\n" GET, "GET password; GET x"),
+	CASE("", "put <password>ZZ</password>\n", "put <password>(hidden)"),
+	CASE("", "put [[\"Authorization\",\"Bearer ZZ\"]]\n", "put [[\"Authorization\"(hidden)"),
+	CASE("", "put id_token=ZZ\n", "put id_token=(hidden)"),
+	CASE(HTTP, "GET /a?b=pg%3A%2F%2Fu%3A" Z64 "%40h&c=1 HTTP/1.1\r\n\r\n", "GET /a?b=pg%3A%2F(hidden)&c=1"),
+	CASE(HTTP, "GET /a?b=%3Faccess_token%3DZZ HTTP/1.1\r\n\r\n", "GET /a?b=%3Faccess_token(hidden)"),
+	CASE(HTTP, "GET /a?b=http%3A%2F%2Fh%2Fc HTTP/1.1\r\n\r\n", "GET /a?b=http%3A%2F%2Fh%2Fc"),
+	CASE(HTTP, "PUT / HTTP/1.1\r\nContent-Length: 23\r\n\r\nname=\"password\"\r\n\r\nZZ\r\n",
+		"PUT / name=\"password\" (hidden)"),
+	CASE(HTTP, "PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nb\r\n{\"password\"\r\n1\r\n:\r\n4\r\n\"ZZ\"\r\n"
+		"1\r\n}\r\n0\r\n\r\n", "PUT / password=\"(hidden)\""),
+	CASE("{\"a\":1}\n", "{\"url\":\"nats://ZZZZ@h:4222\"}\n", "url=\"nats://(hidden)@h:4222\""),
+	CASE(POSTGRES, "Q\0\0\0\x21" "ALTER ROLE a PASSWORD \"Z\"\"Z\"\0", "ALTER ROLE a PASSWORD (hidden)"),
+	CASE(POSTGRES, "Q\0\0\0\x1d" "ALTER ROLE a PASSWORD ZZ\0", "ALTER ROLE a PASSWORD (hidden)"),
+	CASE(POSTGRES, "Q\0\0\0\x1b" "SELECT password FROM u\0", "SELECT password FROM u"),
+	CASE("", "syntax error at or near \"\"ZZ\"\"\n", "syntax error at or near (hidden)"),
+	CASE("", "password authentication failed\n", "password authentication failed"),
+	CASE("", "buy item=\"cookie\" n=3 error=\"invalid_token\" n=4\n",
+		"buy item=\"cookie\" n=3 error=\"invalid_token\" n=4"),
 	CASE("", "*3\r\n$3\r\nSET\r\n$4\r\nauth\r\n$1\r\n7\r\n", "SET auth 7"),
 	CASE("", "SET " Y64 Y64 Y64 " 10704\n", "SET " Y64 Y64 Y64 " "),
 	CASE("", "-NOAUTH Authentication required.\r\n", "-NOAUTH Authentication required."),
@@ -50,11 +71,14 @@ static const struct { struct slice opening, bytes; const char *label; } cases[] 
 
 static struct packet_recorder recorder;
 
+static bool is_reply;
+
 /* Returns the label. */
 static const char *record(enum packet_kind kind, size_t seq, struct slice bytes, int retransmission)
 {
 	struct buf body = BUF_EMPTY;
-	packet_record(&body, &recorder, &(struct packet_summary){ .kind = kind, .dst = 1, .seq = (uint32_t)seq,
+	packet_record(&body, &recorder, &(struct packet_summary){ .kind = kind, .src = is_reply, .dst = !is_reply,
+		.src_port = is_reply ? 80 : 40000, .dst_port = is_reply ? 40000 : 80, .seq = (uint32_t)seq,
 		.is_sampled = true, .retransmission = retransmission, .bytes = bytes.n, .start = bytes }, 0);
 	if (strchr(body.s, 'Z'))
 		fail_msg("recorded %s", body.s);
@@ -105,6 +129,46 @@ static void test_a_sample_that_begins_anywhere(void **state)
 			record(PACKET_DATA, open_case(i) + at, (struct slice){ cases[i].bytes.s + at, cases[i].bytes.n - at }, 0);
 }
 
+/* Sends the text in that direction, after as many bytes that the sample lacks. */
+static const char *say(bool from_server, size_t skipped, const char *text)
+{
+	static size_t seq[2];
+	seq[from_server] += skipped + strlen(text);
+	is_reply = from_server;
+	const char *label = record(PACKET_DATA, seq[from_server] - strlen(text), slice_of(text), 0);
+	is_reply = false;
+	return label;
+}
+
+static void test_a_connection_whose_beginning_was_missed(void **state)
+{
+	(void)state;
+	for (int side = 0; side < 2; side++)
+		for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+			for (size_t at = 1; at < cases[i].bytes.n; at++) {
+				packet_recorder_done(&recorder);
+				is_reply = side;
+				record(PACKET_DATA, at, (struct slice){ cases[i].bytes.s + at, cases[i].bytes.n - at }, 0);
+			}
+	is_reply = false;
+}
+
+static void test_when_the_context_returns(void **state)
+{
+	(void)state;
+	packet_recorder_done(&recorder);
+	assert_string_equal(say(false, 0, "ZZ"), "");
+	assert_string_equal(say(true, 0, ":1\r\n"), "");
+	assert_string_equal(say(false, 0, "ZZ\r\n"), "");
+	assert_string_equal(say(false, 0, "$2\r\nZZ\r\n"), "");
+	assert_string_equal(say(false, 0, GET), "GET x");
+	assert_string_equal(say(true, 0, "$1\r\n7\r\n"), "7");
+	assert_string_equal(say(true, 9, "ZZ\r\n"), "");
+	assert_string_equal(say(true, 0, "$2\r\nZZ\r\n"), "");
+	assert_string_equal(say(false, 9, "ZZ\n"), "");
+	assert_string_equal(say(false, 0, "vote 3\n"), "vote 3");
+}
+
 static void test_old_records(void **state)
 {
 	(void)state;
@@ -128,6 +192,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_only_the_secret_is_hidden), cmocka_unit_test(test_pieces_and_their_retransmissions),
 		cmocka_unit_test(test_a_sample_that_begins_anywhere), cmocka_unit_test(test_old_records),
+		cmocka_unit_test(test_a_connection_whose_beginning_was_missed), cmocka_unit_test(test_when_the_context_returns),
 	};
 	return cmocka_run_group_tests(tests, model_setup, model_teardown);
 }

@@ -43,6 +43,13 @@ static void test_labels(void **state)
 		{ SLICE("{\"type\":\"vote\",\"term\":3}"), "vote term=3", "vote" },
 		{ SLICE("*3\r\n$3\r\nSET\r\n$1\r\nx\r\n$1\r\n7\r\n"), "SET x 7", "SET" },
 		{ SLICE("*1\r\n$4\r\nPING\r\n*1\r\n$4\r\nINFO\r\n"), "PING; INFO", "PING" },
+		{ SLICE("*3\r\n$3\r\nSET\r\n$1\r\nt\r\n$2\r\n-5\r\n"), "SET t -5", "SET" },
+		{ SLICE("*6\r\n$4\r\nSADD\r\n$1\r\n*\r\n$2\r\n$5\r\n$2\r\n*1\r\n$0\r\n\r\n$2\r\n+4\r\n"),
+		  "SADD * $5 *1 \"\" +4", "SADD" },
+		{ SLICE("$2\r\n-5\r\n"), "-5", "text" },
+		{ SLICE("$4\r\n-ERR\r\n"), "-ERR", "text" },
+		{ SLICE("$5\r\na\r\n$1\r\n"), "a $1", "a" },
+		{ SLICE("*3\r\n:1\r\n$-1\r\n*0\r\n"), ":1 $-1 *0", "text" },
 		{ SLICE("+PONG\r\n"), "+PONG", "+PONG" },
 		{ SLICE(":3\r\n"), ":3", "text" },
 		{ SLICE("7\r\n{\"a\":1}\r\n"), "{\"a\":1}", "text" },
@@ -270,7 +277,7 @@ static int tear_down(void **state)
 	return 0;
 }
 
-/* A TCP segment from n1 to n2, whose payload is "hi" if it has the PSH flag. */
+/* A TCP segment from n1 to n2, whose payload is "hi" if it has the PSH flag. Without a SYN, only its size is shown. */
 static void print_report(struct buf *b, const char *prefix, int id, unsigned seq, int flags)
 {
 	bool has_data = flags == PSH_ACK;
@@ -326,7 +333,7 @@ static void test_a_response_comes_after_its_request(void **state)
 	report(f, 1, "sent", 1, 100, PSH_ACK);
 	packet_capture_hear(f->capture, 2 * NS_PER_MS, 0, slice_of(response));
 	report(f, 3, "arrived", 1, 100, PSH_ACK);
-	assert_string_equal(events(f), "hi;recv;ok;recv;");
+	assert_string_equal(events(f), "2 bytes;recv;2 bytes;recv;");
 }
 
 static void test_a_loss_waits_for_the_receivers_agent(void **state)
@@ -334,7 +341,7 @@ static void test_a_loss_waits_for_the_receivers_agent(void **state)
 	struct fixture *f = *state;
 	report(f, 1, "sent", 1, 100, PSH_ACK);
 	packet_capture_record_losses(f->capture, 9 * NS_PER_S);
-	assert_string_equal(events(f), "hi;");
+	assert_string_equal(events(f), "2 bytes;");
 	report_progress(f, 9000, "complete");
 	assert_string_equal(events(f), "lost;");
 }
@@ -345,7 +352,7 @@ static void test_an_overflow_is_no_loss(void **state)
 	report(f, 1, "sent", 1, 100, PSH_ACK);
 	report_progress(f, 100, "overflowed");
 	report_progress(f, 9000, "complete");
-	assert_string_equal(events(f), "hi;note;");
+	assert_string_equal(events(f), "2 bytes;note;");
 }
 
 static void test_only_a_needed_retransmission_is_a_message(void **state)
@@ -354,7 +361,7 @@ static void test_only_a_needed_retransmission_is_a_message(void **state)
 	report(f, 1, "sent", 1, UINT32_MAX, PSH_ACK);
 	report(f, 200, "arrived", 2, UINT32_MAX, PSH_ACK);
 	report(f, 600, "arrived", 3, UINT32_MAX, PSH_ACK);
-	assert_string_equal(events(f), "hi;retransmitted: hi;recv;[retransmitted: hi];recv;");
+	assert_string_equal(events(f), "2 bytes;retransmitted: 2 bytes;recv;[retransmitted: 2 bytes];recv;");
 }
 
 static void test_an_arrival_waits_for_the_heal(void **state)

@@ -8,16 +8,22 @@
 
 enum { PORT_DIGITS = 5, SECRET_HELD = 16 /* bytes that show that a line is inside a secret */ };
 
-/* A list has commas around each name, ignores case, and has '-' for both '-' and '_'. A plain "token" or "key" is
- * missing on purpose: fencing tokens and the keys of a store are what users come to see. The last name begins Redis's
- * echo of a command that it does not know. */
-static const char secret_name_endings[] = ",authorization,cookie,api-key,apikey,api-token,auth-token,access-token,"
-	"accesstoken,refresh-token,security-token,session-token,csrf-token,csrftoken,xsrf-token,private-token,vault-token,"
-	"consul-token,websocket-protocol,secret-key,client-secret,password,passwd,\"pass,jwt,args beginning with,";
+/* A list has commas around each name, ignores case, and has '-' for both '-' and '_', and '{' for both '{' and '['.
+ * A plain "token" or "key" is missing on purpose: fencing tokens and the keys of a store are what users come to see.
+ *
+ * Whatever follows a word with one of these endings is secret, unless it is one of the harmless words. The last
+ * ending begins PostgreSQL's echo of a malformed statement. */
+static const char secret_names[] = ",password,passwd,api-key,apikey,api-token,auth-token,access-token,accesstoken,"
+	"refresh-token,security-token,session-token,csrf-token,csrftoken,xsrf-token,private-token,vault-token,consul-token,"
+	"secret-key,client-secret,requirepass,masterauth,primaryauth,auth-pass,sentinel-pass,key-file-pass,"
+	"{\"authorization,-authorization,{\"cookie,set-cookie,at or near,";
+static const char harmless_words[] = ",authentication,pair,for,from,text,varchar,";
+/* These also occur as ordinary words, so they count only before ':' or '='. The last one begins Redis's echo of a
+ * command that it does not know. */
+static const char secret_field_names[] = ",authorization,cookie,id-token,idtoken,websocket-protocol,\"pass,jwt,"
+	"args beginning with,";
 static const char login_commands[] = ",hello,migrate,acl,config,sentinel,";
 static const char login_keywords[] = ",auth,auth2,setuser,";
-static const char secret_settings[] = ",requirepass,masterauth,primaryauth,auth-pass,sentinel-pass,tls-key-file-pass,"
-	"tls-client-key-file-pass,";
 
 static char folded(char c)
 {
@@ -48,22 +54,32 @@ static bool is_one_of(struct slice word, const char *names)
 
 /* --- secrets in a line --- */
 
-/* The text follows "://". If it breaks off before an '@', anything but a port may be a password. */
+/* The text follows "://". A user without a password may be a token. If the text breaks off before an '@', anything but
+ * a port may be a password. */
 static struct slice find_uri_password(struct slice text)
 {
-	size_t n = 0;
-	while (n < text.n && !strchr(" \t\"", text.s[n]))
-		n++;
-	struct slice uri = { text.s, n }, user = text_before(uri, ':'), rest = payload_skip(uri, user.n + 1);
+	struct slice uri = text_before(text_before(text_before(text, ' '), '\t'), '"'), user = text_before(uri, ':');
+	struct slice rest = payload_skip(uri, user.n + 1), authority = text_before(user, '/');
 	const char *at = memrchr(rest.s, '@', rest.n);
 	size_t digits = payload_span(rest, "0123456789");
 	bool is_port = digits && digits <= PORT_DIGITS && (digits == rest.n || !isalpha((uint8_t)rest.s[digits])) &&
 		!text_after(text_before(rest, '/'), "@").n;
-	if (is_port || memchr(user.s, '/', user.n) || payload_begins(user, "["))
-		return SLICE("");
+	bool has_token = memchr(authority.s, '@', authority.n) || text_after(authority, "..").n;
+	if (is_port || !rest.n || authority.n < user.n || payload_begins(user, "["))
+		return has_token ? text_before(authority, '@') : SLICE("");
+	if (has_token && !at)
+		return uri;
 	if (at)
 		return (struct slice){ rest.s, (size_t)(at - rest.s) };
-	return n == text.n || text_after(rest, "..").n ? rest : SLICE("");
+	return uri.n == text.n || text_after(rest, "..").n ? rest : SLICE("");
+}
+
+/* The text follows the scheme of a percent-encoded URI, which is hidden whole if it has an '@' or may yet get one. */
+static struct slice find_encoded_uri(struct slice text)
+{
+	struct slice uri = text_before(text_before(text, ' '), '&');
+	bool is_open = uri.n == text.n && !text_after(payload_skip(uri, strlen("%2F")), "%2").n;
+	return is_open || memmem(uri.s, uri.n, "%40", 3) ? uri : SLICE("");
 }
 
 /* A string in double quotes, or else the rest of the line. */
@@ -75,6 +91,18 @@ static struct slice find_value(struct slice rest)
 		rest;
 }
 
+/* The text follows a secret's name, as in `password x`, `<password>x` or `["password","x"]`. */
+static struct slice find_loose_value(struct slice rest)
+{
+	rest = payload_skip(rest, payload_span(rest, "\"'\\>"));
+	rest = payload_skip(rest, payload_span(rest, " \t"));
+	struct slice word = { rest.s, 0 };
+	while (word.n < rest.n && !strchr(" ,()", rest.s[word.n]))
+		word.n++;
+	bool is_harmless = word.n < rest.n && is_one_of(word, harmless_words);
+	return is_harmless || payload_span(rest, ":=") ? SLICE("") : rest;
+}
+
 /* The first one; or empty. In SQL, a value may come long after the word "password", as in an INSERT. */
 static struct slice find_secret(struct slice line)
 {
@@ -84,18 +112,24 @@ static struct slice find_secret(struct slice line)
 		char c = line.s[i];
 		if ((c | ' ') == 'd')
 			follows_password |= i >= 7 && (line.s[i - 3] | ' ') == 'w' && !strncasecmp(line.s + i - 7, "password", 8);
-		if (c != ':' && c != '=' && !(follows_password && (c == '\'' || c == '$')))
+		if (isalnum((uint8_t)c))
 			continue;
 		struct slice name = { line.s, i }, rest = payload_skip(line, i + 1);
-		while (name.n && strchr(" \"'\\", name.s[name.n - 1]))
-			name.n--;
-		if (c == '\'' || c == '$')
+		if (c == ':' || c == '=') {
+			while (name.n && strchr(" \"'\\]", name.s[name.n - 1]))
+				name.n--;
+			if (payload_begins(rest, "//") || payload_begins(rest, "\\/\\/"))
+				secret = find_uri_password(payload_skip(rest, payload_span(rest, "\\/")));
+			else if (ending_in(name, secret_names) || ending_in(name, secret_field_names) ||
+				(c == '=' && follows_password) || (payload_begins(rest, "\"") && ending_in(name, ",pass,")))
+				secret = find_value(rest);
+		} else if (follows_password && (c == '\'' || c == '$')) {
 			secret = payload_skip(line, i);
-		else if (payload_begins(rest, "//") || payload_begins(rest, "\\/\\/"))
-			secret = find_uri_password(payload_skip(rest, payload_span(rest, "\\/")));
-		else if (ending_in(name, secret_name_endings) || (c == '=' && follows_password) ||
-			(payload_begins(rest, "\"") && ending_in(name, ",pass,")))
-			secret = find_value(rest);
+		} else if (strchr(" \t\"'\\>%", c) && ending_in(name, secret_names)) {
+			secret = find_loose_value(payload_skip(line, i));
+		} else if ((c == '/' && ending_in(name, ",%3a,")) || (c == '%' && ending_in(name, ",%3a%2f,"))) {
+			secret = find_encoded_uri(payload_skip(line, i));
+		}
 	}
 	return secret;
 }
@@ -109,7 +143,7 @@ static struct slice take_command_line(struct credential_command *c, struct slice
 		line = payload_skip(line, payload_span(line, " \t"));
 		struct slice word = text_before(text_before(line, ' '), '\t');
 		line = payload_skip(line, word.n + 1);
-		if (is_one_of(word, secret_settings))
+		if (is_argument && !line.n && ending_in(word, secret_names))
 			c->secret_arguments = 2; /* including this one */
 		else if (c->may_log_in ? is_one_of(word, login_keywords) : !c->has_name && is_one_of(word, ",auth,"))
 			c->secret_arguments = c->arguments + !is_argument;
@@ -195,32 +229,62 @@ void credentials_print_label(struct buf *b, struct slice label)
 	print_stream(b, &(struct credential_scan){ 0 }, label);
 }
 
-/* The head of an HTTP message, a JSON object, or a Redis command. */
-static bool begins_message(struct slice s)
+bool credentials_in_piece(struct credential_scan *s, struct slice piece)
+{
+	struct buf line = BUF_EMPTY, shown = BUF_EMPTY;
+	for (size_t i = 0; i < piece.n; i++)
+		buf_char(&line, (uint8_t)piece.s[i] < ' ' ? ' ' : piece.s[i]);
+	print_stream(&shown, s, buf_as_slice(&line));
+	bool has_secret = strstr(buf_cstr(&shown), "(hidden)");
+	buf_done(&shown);
+	buf_done(&line);
+	return has_secret;
+}
+
+/* In a protocol without lines, a reply ends a message. A server's reply may have no recognizable beginning, but it
+ * begins after a request if the reply before it has ended. */
+void credentials_take_turn(struct credential_scan *s, bool answers_request)
+{
+	if (!s->has_lines && !s->lacks_context)
+		*s = (struct credential_scan){ 0 };
+	if (answers_request && s->has_lines && !s->held && s->argument_left <= 0)
+		s->lacks_context = false;
+}
+
+static bool begins_http(struct slice s)
 {
 	struct slice after_method = payload_skip(s, payload_span(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"));
-	return payload_begins(s, "HTTP/1.") || payload_begins(s, "{\"") ||
-		(after_method.n < s.n && payload_begins(after_method, " /")) ||
+	return payload_begins(s, "HTTP/1.") || (after_method.n < s.n && payload_begins(after_method, " /"));
+}
+
+static bool begins_redis(struct slice s)
+{
+	return payload_begins(s, "+OK\r\n") || payload_begins(s, "+PONG\r\n") ||
 		(payload_begins(s, "*") && payload_begins(payload_skip(s, payload_span(s, "*0123456789")), "\r\n$"));
 }
 
-/* A decoder has its own buffers, so its packets are searched singly, and kept only if they begin a message. */
+/* A decoder's label has the body, so only the head of an HTTP message is kept. A missing context returns with the next
+ * recognizable message, or after a line that ends in a bare LF, which neither Redis nor a header does. */
 bool credentials_print_packet(struct buf *b, struct credential_scan *s, struct slice payload, bool is_framed)
 {
 	if (!payload.n)
 		return false;
-	bool is_midway = is_framed || s->lacks_context, is_shown = !is_midway || begins_message(payload);
+	bool is_midway = is_framed || s->lacks_context, is_http = begins_http(payload);
+	bool is_shown = !is_midway || is_http || (!is_framed && begins_redis(payload));
 	bool ends_line = payload.s[payload.n - 1] == '\n', has_secret = false;
 	struct slice start = payload_start(payload, PACKET_TEXT_MAX);
 	if (is_midway && is_shown)
 		*s = (struct credential_scan){ 0 };
+	if (is_midway && is_http)
+		start.n -= text_after(start, "\r\n\r\n").n;
 	if (is_shown || !is_framed)
-		has_secret = print_stream(b, s, is_framed ? start : payload);
+		has_secret = print_stream(b, s, is_midway && is_http ? start : payload);
 	start = payload_skip(start, payload_span(start, "\r\n"));
 	if (!is_shown || (start.n && !payload_is_text(payload_take_line(&start))))
 		b->n = 0;
 	if (is_framed)
 		*s = (struct credential_scan){ 0 };
-	s->lacks_context = (is_framed || !is_shown) && !ends_line;
+	bool ends_bare_line = ends_line && payload.n > 1 && payload.s[payload.n - 2] != '\r';
+	s->lacks_context = is_framed ? !ends_line : (!is_shown || (is_midway && is_http)) && !ends_bare_line;
 	return has_secret;
 }

@@ -1,8 +1,8 @@
 /* credentials.h - the one place that decides what is secret in socket traffic. Pure.
  *
  * The decoders read the true bytes, and then their labels and the recorded bytes pass through here. A secret becomes
- * "(hidden)". Bytes that cannot be searched are not recorded at all: binary data, and the middle of a message whose
- * beginning is unknown. */
+ * "(hidden)". Bytes that cannot be searched are not recorded at all: binary data, the body of a decoded message,
+ * and whatever follows bytes that were not seen. */
 #ifndef DLAB_CREDENTIALS_H
 #define DLAB_CREDENTIALS_H
 
@@ -28,6 +28,12 @@ struct credential_scan {
 	char line[CREDENTIAL_CONTEXT_MAX]; /* of the unfinished line, the part that explains the next bytes */
 };
 
+#define CREDENTIALS_NO_CONTEXT ((struct credential_scan){ .lacks_context = true })
+
+/* Call it before a packet that follows one from the other side. */
+void credentials_take_turn(struct credential_scan *, bool answers_request);
+/* Whether the next piece of a body has part of a secret. The body is read as one line, as in its label. */
+bool credentials_in_piece(struct credential_scan *, struct slice piece);
 /* Appends a message's label. */
 void credentials_print_label(struct buf *, struct slice label);
 /* Writes into an empty buffer what may be recorded of the next packet. `is_framed`: a decoder has labelled it.

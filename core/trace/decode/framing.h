@@ -4,6 +4,7 @@
 #ifndef DLAB_FRAMING_H
 #define DLAB_FRAMING_H
 
+#include "credentials.h"
 #include "payload_text.h"
 
 /* --- conversation.c: reads the two byte streams of a TCP connection as calls and replies. Pure.
@@ -198,6 +199,7 @@ struct http_body {
 	bool is_deferred; /* it is unlikely to be a stream, so its first packet is not shown */
 	bool has_grown;   /* in this packet */
 	bool is_shown;
+	struct credential_scan credentials;
 };
 
 void http_body_add(struct http_body *, struct unit piece, struct decoded *);

@@ -51,6 +51,8 @@ void http_body_add(struct http_body *body, struct unit piece, struct decoded *ou
 	struct buf label = BUF_EMPTY;
 	assembly_add(&body->bytes, piece);
 	body->has_grown |= piece.size > 0;
+	if (credentials_in_piece(&body->credentials, piece.start))
+		piece.start = SLICE(""); /* leaves its size */
 	if (body->is_shown && piece.size) {
 		http_print_label(&label, "chunk", piece);
 		decoded_add(out, "chunk", "", buf_as_slice(&label));

@@ -28,7 +28,6 @@ struct recorded_connection {
 	uint32_t next_seq[2];
 	struct conversation conversation;
 	struct credential_scan credentials[2];
-	bool has_credentials;
 };
 
 /* How a packet was described. Its retransmissions cannot be decoded again, because the conversation has moved on. */
@@ -115,12 +114,6 @@ static void print_text_member(struct buf *b, const char *key, struct slice value
 	buf_json_string(b, value);
 }
 
-/* A server's text has no secrets that its own line does not explain. The higher port is usually ephemeral. */
-static bool needs_context(const struct recorded_connection *c, const struct packet_summary *p)
-{
-	return c->conversation.framing || (c->client_side < 0 ? p->src_port >= p->dst_port : c->client_side == side_of(p));
-}
-
 static enum payload_form print_unframed(struct buf *b, struct slice bytes)
 {
 	struct slice start = { bytes.s, bytes.n > PACKET_TEXT_MAX ? shorten_boundary(bytes, PACKET_TEXT_MAX) : bytes.n };
@@ -128,6 +121,9 @@ static enum payload_form print_unframed(struct buf *b, struct slice bytes)
 	struct buf label = BUF_EMPTY;
 	if (form != PAYLOAD_BINARY)
 		payload_print_label(&label, payload_skip(start, payload_span(start, "\r\n")));
+	/* A Redis value such as "-x" or "404 x" is not an error. */
+	if (payload_span(start, "$*") && payload_span(buf_as_slice(&label), "-0123456789"))
+		print_text_member(b, "name", SLICE("text"));
 	if (payload_is_text(buf_as_slice(&label)))
 		print_text_member(b, "message", buf_as_slice(&label));
 	else
@@ -182,10 +178,11 @@ static void read_new_bytes(struct recorded_connection *c, const struct packet_su
 	int64_t gap = p->is_sampled && c->knows_seq[side] ? (int32_t)(p->seq - c->next_seq[side]) : 0;
 	size_t seen = gap < 0 ? (size_t)-gap : 0;
 	struct credential_scan *scan = &c->credentials[side];
-	if (gap)
-		*scan = (struct credential_scan){ .lacks_context = needs_context(c, p) };
-	else if (!scan->has_lines && c->last_side != side) /* in a protocol without lines, a reply ends a message */
-		*scan = (struct credential_scan){ 0 };
+	bool is_from_server = c->client_side < 0 ? p->src_port < p->dst_port : c->client_side != side;
+	if (gap || (!c->knows_seq[side] && (p->is_sampled || c->client_side < 0)))
+		*scan = CREDENTIALS_NO_CONTEXT;
+	else if (c->last_side != side)
+		credentials_take_turn(scan, is_from_server && !c->conversation.framing && !c->credentials[!side].lacks_context);
 	if (gap > 0)
 		conversation_read(&c->conversation, side, SLICE(""), (size_t)gap, &(struct decoded){ 0 });
 	if (seen >= p->bytes)
@@ -210,9 +207,9 @@ static bool print_segment(struct buf *b, struct recorder_tables *t, struct recor
 	}
 	bool is_unframed = p->bytes && !d.messages && !d.is_framed;
 	struct credential_scan *scan = &c->credentials[side_of(p)];
-	c->has_credentials |= credentials_print_packet(&t->shown, scan, p->start, !is_unframed);
+	credentials_print_packet(&t->shown, scan, p->start, !is_unframed);
 	if (p->start.n < p->bytes)
-		*scan = (struct credential_scan){ .lacks_context = needs_context(c, p) };
+		*scan = CREDENTIALS_NO_CONTEXT;
 	if (is_unframed)
 		print_unframed_segment(b, c, p, buf_as_slice(&t->shown), now_ns);
 	else if (p->bytes || d.messages)
@@ -285,10 +282,7 @@ static void print_retransmission(struct buf *body, struct recorder_tables *t, st
 		buf_str(body, ",\"frequent\":true");
 	else
 		*frequent_until_ns = now_ns + FREQUENT_MS * NS_PER_MS;
-	/* It may begin inside a secret, unless the whole connection is known to have none. */
-	struct credential_scan scan = { .lacks_context = c->has_credentials || c->conversation.framing ||
-		((p->is_sampled || c->client_side < 0) && needs_context(c, p)) };
-	credentials_print_packet(&t->shown, &scan, p->start, false);
+	credentials_print_packet(&t->shown, &CREDENTIALS_NO_CONTEXT, p->start, false);
 	if (original)
 		buf_slice(body, buf_as_slice(&original->members));
 	else if (p->bytes)
