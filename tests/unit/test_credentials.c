@@ -59,6 +59,7 @@ static const struct { struct slice opening, bytes; const char *label; } cases[] 
 	CASE(POSTGRES, "Q\0\0\0\x1d" "ALTER ROLE a PASSWORD ZZ\0", "ALTER ROLE a PASSWORD (hidden)"),
 	CASE(POSTGRES, "Q\0\0\0\x1b" "SELECT password FROM u\0", "SELECT password FROM u"),
 	CASE("", "syntax error at or near \"\"ZZ\"\"\n", "syntax error at or near (hidden)"),
+	CASE("", "-ERR Error in ACL SETUSER modifier 'ZZ'\r\n", "-ERR Error in ACL SETUSER modifier (hidden)"),
 	CASE("", "password authentication failed\n", "password authentication failed"),
 	CASE("", "buy item=\"cookie\" n=3 error=\"invalid_token\" n=4\n",
 		"buy item=\"cookie\" n=3 error=\"invalid_token\" n=4"),

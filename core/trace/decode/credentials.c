@@ -12,11 +12,11 @@ enum { PORT_DIGITS = 5, SECRET_HELD = 16 /* bytes that show that a line is insid
  * A plain "token" or "key" is missing on purpose: fencing tokens and the keys of a store are what users come to see.
  *
  * Whatever follows a word with one of these endings is secret, unless it is one of the harmless words. The last
- * ending begins PostgreSQL's echo of a malformed statement. */
+ * two endings begin PostgreSQL's and Redis's echoes of a malformed command. */
 static const char secret_names[] = ",password,passwd,api-key,apikey,api-token,auth-token,access-token,accesstoken,"
 	"refresh-token,security-token,session-token,csrf-token,csrftoken,xsrf-token,private-token,vault-token,consul-token,"
 	"secret-key,client-secret,requirepass,masterauth,primaryauth,auth-pass,sentinel-pass,key-file-pass,"
-	"{\"authorization,-authorization,{\"cookie,set-cookie,at or near,";
+	"{\"authorization,-authorization,{\"cookie,set-cookie,at or near,setuser modifier,";
 static const char harmless_words[] = ",authentication,pair,for,from,text,varchar,";
 /* These also occur as ordinary words, so they count only before ':' or '='. The last one begins Redis's echo of a
  * command that it does not know. */
