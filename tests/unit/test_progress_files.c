@@ -95,12 +95,13 @@ static void record_pass(void)
 	progress_close(p);
 }
 
-static void assert_restarted_with_points(void)
+/* An undone reset continues an earlier attempt, which has passed the test. */
+static void assert_points_kept(bool is_undone)
 {
 	struct progress_row row;
 	struct progress *p = progress_look(".dlab", NO_ERROR);
 	assert_int_equal(progress_find(p, "echo", "one", &model_arena, &row, NO_ERROR), 1);
-	assert_true(row.passes > 0 && row.restarted && !row.was_finished);
+	assert_true(row.passes > 0 && row.restarted == !is_undone && !row.was_finished);
 	progress_close(p);
 }
 
@@ -153,11 +154,11 @@ static void reset_once(const char *starter, bool is_custom, bool has_progress)
 	assert_contains(said, "dlab test echo", from);
 	assert_contains(said, "--lesson", !from);
 	assert_contains(said, "dlab: ", false);
-	assert_contains(file_text(".dlab/hints.json"), "echo", from);
+	assert_contains(file_text(".dlab/hints.json"), "\"echo\"", from);
 	assert_contains(file_text(".dlab/hints.json"), "raft", true);
 	assert_int_equal(file_exists(".dlab/progress.db"), has_progress);
 	if (has_progress)
-		assert_restarted_with_points();
+		assert_points_kept(from);
 }
 
 static void reset_loses_nothing(void **state)
@@ -311,7 +312,8 @@ static void clean_once(size_t rarity)
 			lock = folder_wait_for_lock(paths[i]);
 	}
 	int stop = start_user(paths, &user);
-	const char *said = run_line(cmd_clean.run, FORMAT("clean%s%s", all ? " --all" : "", dry ? " -n" : ""), &status);
+	const char *said =
+		run_line(cmd_clean.run, FORMAT("clean%s%s", all ? " --all --yes" : "", dry ? " -n" : ""), &status);
 	const char *verb = dry ? "Would remove" : "Removed";
 	close(stop);
 	close(lock);
