@@ -67,14 +67,14 @@ static const char *course_url(struct canvas *c, const char *path)
 /* Index 0 is the current attempt, which the history repeats. NULL after the last one. */
 static const json_t *attempt_at(const json_t *submission, size_t index)
 {
-	return index ? json_array_get(json_get(submission, "submission_history"), index - 1) : submission;
+	return index ? record_element(submission, "submission_history", index - 1) : submission;
 }
 
 static void index_files(struct canvas_assignment *a, json_t *submission)
 {
 	const json_t *attempt, *file;
 	for (size_t i = 0; (attempt = attempt_at(submission, i)); i++)
-		for (size_t k = 0; (file = json_array_get(json_get(attempt, "attachments"), k)); k++) {
+		for (size_t k = 0; (file = record_element(attempt, "attachments", k)); k++) {
 			const char *id = id_text(a, file, "id");
 			if (!json_get(a->by_file, id))
 				json_object_set_new(a->by_file, id, json_array());
@@ -192,7 +192,7 @@ int canvas_find_submission(struct canvas_assignment *a, struct canvas_address to
 /* "" if the file is not an upload to Canvas. NULL after the last one. */
 static const char *attachment_at(struct canvas_assignment *a, const json_t *identity, size_t index)
 {
-	const char *name = json_string_value(json_array_get(json_get(identity, "files"), index));
+	const char *name = json_string_value(record_element(identity, "files", index));
 	struct platform_name file;
 	if (!name)
 		return NULL;
@@ -215,7 +215,7 @@ static const json_t *first_attempt_with(struct canvas_assignment *a, const json_
 {
 	const json_t *first = NULL, *attempt, *file;
 	for (size_t i = 0; (attempt = attempt_at(submission, i)); i++)
-		for (size_t k = 0; (file = json_array_get(json_get(attempt, "attachments"), k)); k++)
+		for (size_t k = 0; (file = record_element(attempt, "attachments", k)); k++)
 			if (strcmp(id_text(a, file, "id"), id) == 0 && (!first || compare_times(attempt, first) < 0))
 				first = attempt;
 	return first;
@@ -238,7 +238,7 @@ const json_t *canvas_attempt_with(struct canvas_assignment *a, const json_t *sub
 static const char *with_uploads_of(struct canvas_assignment *a, const char *ids, const json_t *attempt)
 {
 	const json_t *file;
-	for (size_t i = 0; (file = json_array_get(json_get(attempt, "attachments"), i)); i++)
+	for (size_t i = 0; (file = record_element(attempt, "attachments", i)); i++)
 		if (!word_in(id_text(a, file, "id"), ids))
 			ids = arena_printf(&a->canvas.arena, "%s%s%s", ids, *ids ? " " : "", id_text(a, file, "id"));
 	return ids;
@@ -255,7 +255,7 @@ const char *canvas_uploads(struct canvas_assignment *a, const json_t *submission
 static void add_attempt(struct canvas_assignment *a, json_t *attempts, const json_t *attempt)
 {
 	json_t *uploads = json_array(), *file;
-	for (size_t i = 0; (file = json_array_get(json_get(attempt, "attachments"), i)); i++)
+	for (size_t i = 0; (file = record_element(attempt, "attachments", i)); i++)
 		json_array_append_new(uploads, json_string(id_text(a, file, "id")));
 	if (json_array_size(uploads))
 		json_array_append_new(attempts,
@@ -293,7 +293,7 @@ bool canvas_has_groups(const struct canvas_assignment *a)
 
 bool canvas_grades_groups_together(const struct canvas_assignment *a)
 {
-	return canvas_has_groups(a) && !json_is_true(json_get(a->settings, "grade_group_students_individually"));
+	return canvas_has_groups(a) && !record_is(a->settings, "grade_group_students_individually");
 }
 
 /* A submission names the group that the student had when it was last saved, but a score goes to their current one. */
@@ -309,7 +309,7 @@ static int read_groups(struct canvas_assignment *a, struct err *e)
 	else if (json_array_size(list))
 		a->groups = json_object();
 	for (size_t i = 0; (group = json_array_get(list, i)); i++)
-		for (size_t k = 0; (member = json_array_get(json_get(group, "users"), k)); k++)
+		for (size_t k = 0; (member = record_element(group, "users", k)); k++)
 			if (canvas_id(group, "group_category_id") == canvas_id(a->settings, "group_category_id"))
 				json_object_set(a->groups, id_text(a, member, "id"), group);
 	json_decref(list);
@@ -328,7 +328,7 @@ int64_t canvas_group_id(struct canvas_assignment *a, const json_t *submission)
 		return 0;
 	if (a->groups || json_get(submission, "group"))
 		return canvas_id(group_of(a, submission), "id");
-	return -canvas_id(json_array_get(json_get(submission, "attachments"), 0), "id");
+	return -canvas_id(record_element(submission, "attachments", 0), "id");
 }
 
 const char *canvas_group_name(struct canvas_assignment *a, const json_t *submission)

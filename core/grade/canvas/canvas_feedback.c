@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "compare.h"
+#include "records.h"
 
 #define FILE_PREFIX "dlab-feedback-"
 #define FILE_SUFFIX "-points.html"
@@ -27,7 +28,7 @@ struct delivery {
 
 static const json_t *comment_at(const json_t *submission, size_t i)
 {
-	return json_array_get(json_get(submission, "submission_comments"), i);
+	return record_element(submission, "submission_comments", i);
 }
 
 static bool is_edited(const json_t *comment)
@@ -45,7 +46,7 @@ static bool is_by_student(const struct canvas_assignment *a, const json_t *submi
 /* "" unless dlab made the comment. A student or a teammate may attach the page to a question. */
 static const char *page_name(const struct canvas_assignment *a, const json_t *submission, const json_t *comment)
 {
-	const json_t *file = json_array_get(json_get(comment, "attachments"), 0);
+	const json_t *file = record_element(comment, "attachments", 0);
 	const char *name = json_get_string(file, "display_name", json_text(file, "filename"));
 	bool is_ours = is_edited(comment) || starts_with(json_text(comment, "comment"), COMMENT);
 	return is_ours && starts_with(name, FILE_PREFIX) && !is_by_student(a, submission, comment) ? name : "";

@@ -48,7 +48,7 @@ const json_t *canvas_reply_find(const json_t *submissions, const char *field, co
 
 double canvas_submission_deduction(const json_t *submission)
 {
-	return json_number_value(json_get(submission, "points_deducted"));
+	return record_number(submission, "points_deducted");
 }
 
 double canvas_submission_score(const json_t *submission)

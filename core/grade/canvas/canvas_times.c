@@ -61,7 +61,7 @@ bool canvas_is_never_due(const struct canvas_assignment *a, const json_t *submis
 static int64_t seconds_late(const struct canvas_assignment *a, const json_t *submission, const json_t *attempt)
 {
 	const char *status = json_text(attempt, "late_policy_status");
-	double seconds = json_number_value(json_get(attempt, "seconds_late"));
+	double seconds = record_number(attempt, "seconds_late");
 	if (strcmp(status, "late") == 0 && seconds > 0)
 		return (int64_t)fmin(ceil(seconds), (double)DAYS_MAX * DAY_S);
 	return lacks_due_date(a, submission) || (*status && word_in(status, "none extended")) ? 0 : -1;

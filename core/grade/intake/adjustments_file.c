@@ -7,6 +7,7 @@
 #include "file_list.h"
 #include "files.h"
 #include "identity.h"
+#include "records.h"
 
 enum { FILE_BYTES = 16 << 20, POINTS_LIMIT = 1000000 };
 
@@ -125,10 +126,10 @@ static json_t *add_entry(const struct csv_table *t, size_t row, const char *item
 	int rc = *student ? read_value(item, points, entry, e) :
 		err_set(e, "the student is missing%s", slash ? "; for the whole class, write \"everyone\"" : "");
 	bool needs_reason = json_get(entry, "regrade") ||
-		word_in(json_get_string(entry, "item", ""), "adjustment waiver attempt");
+		word_in(json_text(entry, "item"), "adjustment waiver attempt");
 	if (rc == 0 && !*reason && needs_reason)
 		rc = err_set(e, "the reason is missing");
-	if (slash && !*json_get_string(entry, "assignment", ""))
+	if (slash && !*json_text(entry, "assignment"))
 		json_object_set_new(entry, "assignment", json_stringn(item, (size_t)(slash - item)));
 	json_decref(name);
 	json_array_append_new(entries, entry);

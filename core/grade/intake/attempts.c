@@ -109,7 +109,7 @@ static bool is_suspect(const json_t *identities, const json_t *group)
 	size_t n = json_array_size(who), identified = 0;
 	for (size_t i = 0; i < n; i++)
 		identified += is_identified(json_get(identities, json_string_value(json_array_get(who, i))));
-	bool scheme = n >= SCHEME_MIN && 2 * n > json_object_size(identities) && !json_is_true(json_get(group, "certain"));
+	bool scheme = n >= SCHEME_MIN && 2 * n > json_object_size(identities) && !record_is(group, "certain");
 	return n > 1 && identified < n && !scheme;
 }
 

@@ -65,7 +65,7 @@ static json_t *new_attempt(struct arena *a, const char *stem, size_t title_n, js
 	const char *login = json_get_string(person, "login", owner_of(a, stem) + title_n);
 	const char *time = stem + strlen(stem) - TIME_LENGTH;
 	const char *who = json_get(logins, login) || *login == '.' ? arena_printf(a, "%s %s", login, time) : login;
-	json_object_set_new(logins, login, json_true());
+	keys_add(logins, login);
 	person_set(person, "folder", login);
 	return json_pack("{s:s, s:[o], s:o}", "who", who, "people", person,
 		"submitted", json_sprintf("%.10s %.2s:%.2s:%.2s", time, time + 11, time + 14, time + 17));
@@ -89,7 +89,7 @@ json_t *blackboard_read(struct arena *a, const char *folder, const struct file_l
 			json_object_set_new_nocheck(by_stem, stem, new_attempt(a, stem, title_n, logins));
 		json_object_set_nocheck(by_path, own.path[i], json_get(by_stem, stem));
 		if (strcmp(suffix, ".txt") != 0)
-			json_object_set_new(json_get(by_stem, stem), "has_files", json_true());
+			keys_add(json_get(by_stem, stem), "has_files");
 	}
 	json_decref(by_stem);
 	json_decref(logins);

@@ -78,9 +78,9 @@ static void add_from_platform(const struct reader *r, const char *path, const st
 	person_set(person, "name", p->name);
 	person_set(person, p->id_field, p->id);
 	if (strcmp(p->id_field, "moodle_id") != 0)
-		json_object_set_new(identity, "canvas", json_true());
+		keys_add(identity, "canvas");
 	if (p->late)
-		json_object_set_new(identity, "late", json_true());
+		keys_add(identity, "late");
 }
 
 /* A receipt changes when a grade is entered, so it is part of the submission only if there is nothing else. */

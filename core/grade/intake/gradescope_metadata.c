@@ -7,6 +7,7 @@
 #include "files.h"
 #include "identity.h"
 #include "install_advice.h"
+#include "records.h"
 #include "shared_library.h"
 #include "platform.h"
 #include "timestamp.h"
@@ -84,7 +85,7 @@ static json_t *read_history(struct reader *r, const yaml_node_t *entry)
 		json_t *attempt = json_object();
 		set_field(attempt, "submitted", member(r, node_at(r, *i), "created_at"));
 		if (*score && exported > 0 && strtod(score, NULL) <= exported)
-			json_object_set_new(attempt, "no_better", json_true());
+			keys_add(attempt, "no_better");
 		json_array_append_new(history, attempt);
 	}
 	return history;
@@ -99,7 +100,7 @@ json_t *gradescope_dates(const json_t *metadata)
 		"class_due", json_text(common, "due_date"));
 	for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
 		const json_t *latest = common;
-		for (size_t i = 0; (user = json_array_get(json_get(metadata, "users"), i)); i++)
+		for (size_t i = 0; (user = record_element(metadata, "users", i)); i++)
 			if (timestamp_seconds(json_get(user, "assignment"), keys[k][0]) > timestamp_seconds(latest, keys[k][0]))
 				latest = json_get(user, "assignment");
 		if (latest != common)

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "files.h"
+#include "records.h"
 
 enum { NESTING_MAX = 4, REPAIRS_MAX = 40 };
 
@@ -80,7 +81,7 @@ static int remove_environments(struct intake *in, json_t *skipped, struct err *e
 		const char *full = intake_path(in, folder);
 		if (!*folder || !file_exists(full) || holds_work(in, full))
 			continue;
-		json_object_set_new(skipped, folder, json_true());
+		keys_add(skipped, folder);
 		if (tree_remove(full, e) != 0)
 			return -1;
 	}

@@ -101,7 +101,7 @@ static bool lacks_flat_java_sdk(struct intake *in)
 /* Python searches the script's own folder for modules. */
 static const char *script_folder(struct intake *in, const json_t *entry)
 {
-	const char *script = json_string_value(json_array_get(json_get(entry, "run"), 1));
+	const char *script = json_string_value(record_element(entry, "run", 1));
 	for (size_t i = 0; script && i < in->files.n; i++)
 		if (strcmp(in->files.path[i], script) == 0)
 			return path_parent(&in->arena, script);

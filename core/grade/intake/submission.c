@@ -10,6 +10,7 @@
 #include "archives.h"
 #include "encoding.h"
 #include "files.h"
+#include "records.h"
 
 enum { DEPTH_MAX = 32, PEEK_MAX = 1000, BLOCK = 64 * 1024 };
 
@@ -55,7 +56,7 @@ static bool is_skipped(const struct unpack_budget *b, char *path)
 	size_t n = path_through(path, b->skip);
 	if (n && b->skipped) {
 		path[n] = '\0';
-		json_object_set_new(b->skipped, path, json_true());
+		keys_add(b->skipped, path);
 	}
 	return n > 0;
 }

@@ -235,8 +235,8 @@ static void add_lab_notes(struct buf *b, struct semester *t, const struct studen
 {
 	const char *item;
 	json_t *rows;
-	if (t->course && *json_get_string(s->late, "summary", ""))
-		grade_html(b, "<div>%s</div>", json_get_string(s->late, "summary", ""));
+	if (t->course && *json_text(s->late, "summary"))
+		grade_html(b, "<div>%s</div>", json_text(s->late, "summary"));
 	else if (!t->course && late_share(s->late) < 1)
 		grade_html(b, "<div>late: %p% deducted</div>", 100 * (1 - late_share(s->late)));
 	else if (!t->course && s->counted && (s->late || json_get(s->counted->identity, "late")))

@@ -7,6 +7,7 @@
 #include "csv.h"
 #include "identity.h"
 #include "lab_tests.h"
+#include "records.h"
 #include "roster.h"
 #include "semester_scores.h"
 #include "semester_teams.h"
@@ -102,7 +103,7 @@ struct file_list student_notes(const struct class_results *r, const struct stude
 	json_t *seen = json_object(), *note;
 	for (size_t lab = 0; lab < r->term->labs_n; lab++) {
 		const struct attempt *shown = student_shown_attempt(&row->student->lab[lab]);
-		for (size_t i = 0; shown && (note = json_array_get(json_get(shown->entry, "notes"), i)); i++) {
+		for (size_t i = 0; shown && (note = record_element(shown->entry, "notes", i)); i++) {
 			const char *text = json_text(note, "text");
 			if ((json_get_int(note, "kind", 0) & kinds) && !json_get(seen, text) && !json_object_set(seen, text, note))
 				file_list_add(a, &notes, text);
@@ -313,7 +314,7 @@ static json_t *shown_entries(struct class_results *r, size_t lab)
 		json_t *authors = json_object();
 		const struct student *author;
 		for (size_t i = 0; (author = attempt_teammate(r->term, a, i)); i++)
-			json_object_set_new(authors, arena_printf(&r->arena, "%td", author - r->term->student), json_true());
+			keys_add(authors, arena_printf(&r->arena, "%td", author - r->term->student));
 		json_object_set_new(entries, shown_entry(row, lab),
 			json_pack("{s:O, s:o, s:O}", "who", json_get(a->entry, "who"), "authors", authors, "notes",
 			json_get(a->entry, "notes")));

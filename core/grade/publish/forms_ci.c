@@ -87,7 +87,7 @@ bool form_classroom50(struct buf *b, const struct grade *g, int n)
 		const char *value = getenv(said[i].variable);
 		json_object_set_new(all, said[i].key, json_string(value ? value : ""));
 	}
-	if (!*json_get_string(all, "review", ""))
+	if (!*json_text(all, "review"))
 		json_object_set(all, "review", json_get(all, "commit"));
 	add_whole_scores(all, g, n);
 	json_print(b, all);

@@ -60,7 +60,7 @@ static bool has_own_copy(const struct student *s, size_t lab)
 {
 	const json_t *submitter = submitter_of(s, lab), *in_sheet = s->lab[lab].roster_row;
 	return moodle_names_member(person_get(submitter, "name"), in_sheet) &&
-		json_equal(json_get(submitter, "moodle_id"), json_get(in_sheet, "moodle_id"));
+		records_agree(submitter, in_sheet, "moodle_id");
 }
 
 /* Whether a member may get the page of the row: it must be theirs too, down to the reasons for their points. */

@@ -6,6 +6,7 @@
 
 #include "canvas.h"
 #include "identity.h"
+#include "records.h"
 #include "student_pages.h"
 
 enum { PAGE_FAILURES_MAX = 3 /* students in a row; then the cause is probably the server */ };
@@ -154,7 +155,7 @@ static int push_one(struct platform *p, const struct push_target *target, struct
 	else if (status == HTTP_NOT_FOUND)
 		warning_add(rejected, "the score of %s was rejected: Canvas cannot find the assignment or the %s \"%s\".%s", who,
 			to.kind, to.id, canvas_message(c));
-	else if (json_is_true(json_get(p->plan->assignment.settings, "moderated_grading")))
+	else if (record_is(p->plan->assignment.settings, "moderated_grading"))
 		warning_add(rejected, "the score of %s was rejected (HTTP %ld): the assignment is moderated, so Canvas takes no "
 			"scores until its grades are released.%s", who, status, canvas_message(c));
 	else
@@ -225,13 +226,13 @@ static enum feedback_outcome push_page(struct platform *p, const struct sent_sco
 	}
 	buf_done(&html);
 	if (group && outcome == FEEDBACK_ATTACHED)
-		json_object_set_new_nocheck(attached, group->who, json_true());
+		keys_add(attached, group->who);
 	return group && outcome == FEEDBACK_UNCHANGED && json_get(attached, group->who) ? FEEDBACK_ATTACHED : outcome;
 }
 
 static void add_missing_page(json_t *names_by_reason, const char *reason, const char *who)
 {
-	const char *names = json_get_string(names_by_reason, reason, "");
+	const char *names = json_text(names_by_reason, reason);
 	char *more = xasprintf("%s%s%s", names, *names ? ", " : "", who);
 	json_object_set_new_nocheck(names_by_reason, reason, json_string_nocheck(more));
 	free(more);

@@ -111,7 +111,7 @@ static const char *list_without(struct arena *a, const char *list, const char *e
 static void remove_kept_rows(struct semester *t, const struct student_lab *s, json_t *before, json_t *now)
 {
 	json_t *row, *both[] = { before, now };
-	for (size_t i = 0; (row = json_array_get(json_get(s->adjustments, "adjustment"), i)); i++) {
+	for (size_t i = 0; (row = record_element(s->adjustments, "adjustment", i)); i++) {
 		const char *text = adjustment_text(t, "adjustment", semester_own(t, json_pack("[O]", row)));
 		for (size_t k = 0; k < ARRAY_LEN(both); k++) {
 			const char *rest = list_without(&t->arena, json_text(both[k], "adjustment"), text);
@@ -192,7 +192,7 @@ static void place_migrated(struct semester *t, size_t lab, json_t *row, json_t *
 		const struct student *s = &t->student[a->member[i]];
 		json_t **slot = &reported[a->member[i] * t->labs_n + lab];
 		bool counts = !*slot || s->lab[lab].counted == a;
-		if (*slot && !json_equal(json_get(*slot, "person"), json_get(row, "person")))
+		if (*slot && !records_agree(*slot, row, "person"))
 			add_lost_row(t, s, counts ? *slot : row, counts ? row : *slot, changes);
 		if (counts)
 			*slot = row;
@@ -224,7 +224,7 @@ static void place_score(struct semester *t, json_t *row, json_t **reported, json
 static bool decisions_differ(struct semester *t, const struct student_lab *s, const json_t *reported)
 {
 	const json_t *now = semester_own(t, basis_of(t, s)), *before = json_get(reported, "basis");
-	return before && (differs(before, now, "late") || !json_equal(json_get(before, "items"), json_get(now, "items")));
+	return before && (differs(before, now, "late") || !records_agree(before, now, "items"));
 }
 
 /* A waiver for punctual work, or a deduction from 0 points, is not refused, because later work may need it. A mark or a
@@ -274,7 +274,7 @@ static json_t *compare(struct semester *t, bool strict, struct err *e)
 	const json_t *local = semester_facts(t, FACT_LOCAL, e);
 	json_t *rows = local ? gradebook_select(t->ledger.book, "SELECT * FROM scores", NULL, 0, e) : NULL;
 	json_t **reported = (json_t **)arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *reported);
-	json_t *changes = rows ? semester_own(t, json_array()) : NULL;
+	json_t *changes = rows ? semester_array(t) : NULL;
 	for (size_t i = 0; i < json_array_size(rows); i++)
 		place_score(t, json_array_get(rows, i), reported, changes);
 	for (size_t lab = 0; rows && lab < t->labs_n; lab++)
@@ -337,7 +337,7 @@ json_t *score_changes_mark_held(struct semester *t, const json_t *changes)
 		const char *key = s && s->hold_codes ? semester_printf(t, "%p", (const void *)s) : NULL;
 		if (!key || json_get(seen, key))
 			continue;
-		json_object_set_new(seen, key, json_true());
+		keys_add(seen, key);
 		json_object_set_new(change, "new", json_sprintf("%s (held)", json_text(change, "new")));
 	}
 	return marked;

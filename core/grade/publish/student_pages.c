@@ -113,7 +113,7 @@ static struct student_report report_of(const struct class_results *r, const stru
 			json_object_set(lateness, t->lab[lab].name, late);
 		} else if (late_share(late) < report.late_factor) {
 			report.late_factor = late_share(late);
-			report.late_days = json_number_value(json_get(late, "days"));
+			report.late_days = record_number(late, "days");
 		}
 	}
 	json_object_set_new_nocheck(by_row, row->who, lateness);

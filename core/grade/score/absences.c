@@ -101,7 +101,7 @@ static void find_awaited_work(struct semester *t, size_t lab)
 
 bool is_missing_zero(const json_t *row)
 {
-	return record_has(row, "reason", MISSING_REASON) && json_number_value(json_get(row, "points")) == 0;
+	return record_has(row, "reason", MISSING_REASON) && record_number(row, "points") == 0;
 }
 
 static void drop_lapsed_zero(struct semester *t, size_t lab, struct student_lab *s)

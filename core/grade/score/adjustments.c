@@ -24,7 +24,7 @@ enum { DEFAULT_POINTS = 100 };
 
 static double points_of(const json_t *row)
 {
-	return json_number_value(json_get(row, "points"));
+	return record_number(row, "points");
 }
 
 static const struct manual_item *manual_item(const struct semester_lab *lab, const char *name)
@@ -182,7 +182,7 @@ static bool conflicts(const json_t *fact, const json_t *row)
 	const json_t *rows = json_get(fact, "rows");
 	bool conflict = !item_is_additive(json_text(row, "item"));
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		conflict |= json_equal(json_get(json_array_get(rows, i), "reason"), json_get(row, "reason"));
+		conflict |= records_agree(json_array_get(rows, i), row, "reason");
 	return fact && conflict;
 }
 
@@ -396,7 +396,7 @@ int adjustments_load(struct semester *t, struct err *e)
 
 const json_t *adjustment_of(const struct student_lab *s, const char *item)
 {
-	return json_array_get(json_get(s->adjustments, item), 0);
+	return record_element(s->adjustments, item, 0);
 }
 
 const json_t *adjustment_excuse(const struct student_lab *s)
@@ -440,7 +440,7 @@ double adjustments_apply(struct semester *t, size_t lab, const struct student_la
 		points += add_grade(grades, name, a->manual[i].name, points_of(row), a->manual[i].points,
 			json_get_string(row, "reason", "not graded yet"));
 	}
-	for (size_t i = 0; (row = json_array_get(json_get(s->adjustments, "adjustment"), i)); i++)
+	for (size_t i = 0; (row = record_element(s->adjustments, "adjustment", i)); i++)
 		points += add_grade(grades, name, "adjustment", points_of(row), 0, json_text(row, "reason"));
 	row = adjustment_of(s, "score");
 	if (row)

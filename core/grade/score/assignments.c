@@ -1,5 +1,7 @@
 #include "assignments.h"
 
+#include "records.h"
+
 static const json_t *entry(const json_t *rubric, const char *name)
 {
 	return json_get(json_get(rubric, "assignments"), name);
@@ -22,7 +24,7 @@ const char *assignment_digest(const json_t *rubric, const char *name)
 
 double assignment_test_points(const json_t *rubric, const char *name, const char *test)
 {
-	return json_number_value(json_get(json_get(entry(rubric, name), "points"), test));
+	return record_number(json_get(entry(rubric, name), "points"), test);
 }
 
 bool assignment_hides(const json_t *rubric, const char *name, const char *test)
@@ -33,6 +35,6 @@ bool assignment_hides(const json_t *rubric, const char *name, const char *test)
 struct lateness assignment_lateness(const json_t *rubric, const char *who, const char *name)
 {
 	const json_t *late = json_get(json_get(json_get(rubric, "lateness"), who), name);
-	return (struct lateness){ .kept = late ? json_number_value(json_get(late, "kept")) : 1,
+	return (struct lateness){ .kept = late ? record_number(late, "kept") : 1,
 		.calculation = json_text(late, "calculation") };
 }

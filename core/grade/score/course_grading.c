@@ -2,6 +2,7 @@
 #include "assignments.h"
 #include "course_copy.h"
 #include "files.h"
+#include "records.h"
 #include "registry.h"
 #include "rubric.h"
 
@@ -104,7 +105,7 @@ static int add_assignment(const struct assignment *a, json_t *rubric, struct err
 		json_object_set_new(points, t->test->id,
 			json_real(weights > 0 ? a->points * weight_of(rubric, a, t->test) / weights : 0));
 		if (is_hidden(t))
-			json_object_set_new(hidden, t->test->id, json_true());
+			keys_add(hidden, t->test->id);
 	}
 	return json_object_set_new(json_get(rubric, "assignments"), a->name,
 		json_pack("{s:s, s:o, s:o, s:o}", "lab", a->lab->id, "digest", digest, "points", points, "hidden", hidden));

@@ -37,7 +37,7 @@ static json_t *decision_for(struct semester *t, const struct student_lab *s, con
 
 json_t *decision_row(const json_t *decision)
 {
-	return json_array_get(json_get(decision, "rows"), 0);
+	return record_element(decision, "rows", 0);
 }
 
 const char *decision_text(struct semester *t, const json_t *decision)
@@ -72,8 +72,8 @@ static json_t *find_reason(const json_t *rows, const char *reason)
 /* `row` may be NULL. With `sorted`, the order of the rows does not depend on that of the runs. */
 static void replace_row(struct semester *t, struct student_lab *s, const char *reason, json_t *row, bool sorted)
 {
-	json_t *rows = semester_own(t, json_array()), *other;
-	for (size_t i = 0; (other = json_array_get(json_get(s->adjustments, ADDITIVE), i)); i++) {
+	json_t *rows = semester_array(t), *other;
+	for (size_t i = 0; (other = record_element(s->adjustments, ADDITIVE, i)); i++) {
 		int order = strcmp(json_text(other, "reason"), reason);
 		if (row && sorted && order > 0) {
 			json_array_append(rows, row);
@@ -155,7 +155,7 @@ void decisions_share(struct semester *t, const struct student_lab *from, struct 
 	bool has_old_format = false;
 	json_object_foreach(teammate->decisions, subject, own)
 		has_old_format |= is_of_old_format(own) && !is_missing_zero(decision_row(own));
-	for (size_t i = 0; (row = json_array_get(json_get(from->adjustments, ADDITIVE), i)); i++) {
+	for (size_t i = 0; (row = record_element(from->adjustments, ADDITIVE, i)); i++) {
 		const char *reason = json_text(row, "reason");
 		json_t *decision = decision_for(t, from, reason);
 		bool is_replaced = decision_for(t, teammate, reason) || (has_old_format && is_of_old_format(decision));
@@ -188,7 +188,7 @@ static bool shares_word(const char *text, const char *other)
 
 static bool looks_same(const json_t *row, const json_t *other)
 {
-	return !is_missing_zero(row) && json_equal(json_get(row, "points"), json_get(other, "points")) &&
+	return !is_missing_zero(row) && records_agree(row, other, "points") &&
 		shares_word(json_text(other, "reason"), json_text(row, "reason"));
 }
 
@@ -208,7 +208,7 @@ static bool could_be_same(struct semester *t, const json_t *old, const json_t *n
 	const json_t *original;
 	bool is_related = rewords(new, json_text(old, "subject")) || (json_get(old, "file") && json_get(new, "file") &&
 		looks_same(decision_row(new), decision_row(old)));
-	for (size_t i = 0; (original = json_array_get(json_get(old, "rewords"), i)); i++)
+	for (size_t i = 0; (original = record_element(old, "rewords", i)); i++)
 		is_related |= rewords(new, json_text(original, "reason"));
 	return is_related && !was_beside(t, old, new) && !was_beside(t, new, old);
 }
@@ -335,9 +335,9 @@ static void add_relations(const struct group *g, const json_t *row, const json_t
 			json_array_append_new(originals, json_pack("{s:O}", "reason", json_get(other, "subject")));
 			json_array_extend(originals, json_get(other, "rewords"));
 		}
-	for (size_t i = 0; !json_get(row, "withdrawn") && (other = json_array_get(json_get(g->about, "rows"), i)); i++)
+	for (size_t i = 0; !json_get(row, "withdrawn") && (other = record_element(g->about, "rows", i)); i++)
 		if (other != row && !json_get(other, "withdrawn"))
-			json_object_set_new(beside, ledger_hash(&t->arena, json_text(other, "reason")), json_true());
+			keys_add(beside, ledger_hash(&t->arena, json_text(other, "reason")));
 	json_object_set_new(fact, "rewords", json_array());
 	for (size_t i = 0; (other = json_array_get(originals, i)); i++)
 		if (!rewords(fact, json_text(other, "reason")))
@@ -410,7 +410,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 		add_relations(g, row, current, fact);
 		bool scored_alone = json_number_value(former_points) != 0 && !json_get(current, "needs_work");
 		if (!is_zero && !scored_alone)
-			json_object_set_new(fact, "needs_work", json_true());
+			keys_add(fact, "needs_work");
 		key = semester_printf(t, "%s for %s", key, ledger_hash(&t->arena, reason));
 	}
 	if (points && former_points && !json_equal(points, former_points) && is_of_other_source(g, current) &&
@@ -424,7 +424,7 @@ static int store_group(const struct group *g, struct err *e)
 	struct semester *t = g->file->term;
 	json_t *row;
 	bool adds_reason = false;
-	for (size_t i = 0; (row = json_array_get(json_get(g->about, "rows"), i)); i++) {
+	for (size_t i = 0; (row = record_element(g->about, "rows", i)); i++) {
 		if (store_row(g, row, e) != 0)
 			return -1;
 		adds_reason |= !*former_row(g, row);
@@ -483,12 +483,12 @@ static void find_history(const struct file *f, json_t *groups)
 			json_object_set(f->given, group_id(f->term, value), json_get(value, "given"));
 	json_object_foreach(groups, key, value) {
 		const struct group g = group_of(f, key, value);
-		for (size_t i = 0; (row = json_array_get(json_get(value, "rows"), i)); i++) {
+		for (size_t i = 0; (row = record_element(value, "rows", i)); i++) {
 			adopt_known_spelling(&g, row);
 			const json_t *current = current_decision(&g, json_text(row, "reason"));
 			const char *file = json_text(current, "file");
 			if (json_equal(row, decision_row(current)) && strcmp(file, f->id) != 0)
-				json_object_set_new(f->originals, file, json_true());
+				keys_add(f->originals, file);
 		}
 	}
 }

@@ -67,7 +67,7 @@ static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 		if (rc != 0 || !lateness_check_name(t, lab, found, name, "the rubric's late.days"))
 			continue;
 		struct attempt *a = described_attempt(semester_found_student(t, students, 0), lab);
-		json_int_t n = (json_int_t)fmin(ceil(json_number_value(json_get(t->lab[lab].late_days, name))), DAYS_MAX);
+		json_int_t n = (json_int_t)fmin(ceil(record_number(t->lab[lab].late_days, name)), DAYS_MAX);
 		if (a && (!json_object_size(a->given) ||
 		    (json_get(a->given, "rubric") && n > json_get_int(a->given, "days", 0))))
 			rc = give(t, a, json_pack("{s:s, s:I, s:b}", "source", TIME_INSTRUCTOR, "days", n, "rubric", true), e);
@@ -160,7 +160,7 @@ static const char *time_hash(struct semester *t, const char *name, const json_t 
 static bool is_superseded(struct semester *t, const struct file *f, const json_t *row, const json_t *current)
 {
 	const char *name = json_text(row, "student"), *hash = time_hash(t, name, semester_own(t, record_of(row)));
-	json_object_set_new(f->now, hash, json_true());
+	keys_add(f->now, hash);
 	return json_get(f->before, hash) && record_has(current, "source", TIME_INSTRUCTOR) &&
 		!json_get(f->now, time_hash(t, name, current));
 }
@@ -202,7 +202,7 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 
 static json_t *rows_for(struct semester *t, const json_t *times, const char *assignment)
 {
-	json_t *rows = semester_own(t, json_array()), *row;
+	json_t *rows = semester_array(t), *row;
 	for (size_t i = 0; (row = json_array_get(times, i)); i++)
 		if (record_has(row, "assignment", assignment))
 			json_array_append(rows, row);
@@ -217,7 +217,7 @@ static int store_for(struct semester *t, const char *name, const json_t *times, 
 	const struct file f = { .lab = name, .now = semester_object(t), .before = json_get(file, key) };
 	size_t lab = semester_lab_named(t, name);
 	bool named = lab < t->labs_n && t->lab[lab].named;
-	json_t *waiting = semester_object(t), *earlier = semester_own(t, json_array()), *row;
+	json_t *waiting = semester_object(t), *earlier = semester_array(t), *row;
 	const char *student;
 	json_object_foreach(before, student, row)
 		json_array_append(earlier, row);

@@ -12,6 +12,7 @@
 #include "db_file.h"
 #include "identity.h"
 #include "lab.h"
+#include "records.h"
 #include "rubric.h"
 
 enum { BUSY_MS = 20000, FORMAT_VERSION = 7 };
@@ -309,13 +310,13 @@ struct grade *grades_from_rows(const json_t *rows, const char *who, const char *
 	struct grade *g = arena_alloc(a, (json_array_size(rows) + 1) * sizeof *g);
 	const json_t *r;
 	for (size_t i = 0; (r = json_array_get(rows, i)); i++) {
-		double points = json_number_value(json_get(r, "points"));
+		double points = record_number(r, "points");
 		g[i] = (struct grade){ .who = who, .lab = lab ? lab : copy_of(a, r, "lab"),
 			.test = copy_of(a, r, "test"), .points = points, .earned = points,
-			.of = json_number_value(json_get(r, "possible")), .verdict = copy_of(a, r, "verdict"),
+			.of = record_number(r, "possible"), .verdict = copy_of(a, r, "verdict"),
 			.rule = copy_of(a, r, "rule"), .seen = copy_of(a, r, "seen"), .next = copy_of(a, r, "next"),
 			.seeds = json_get_int(r, "seeds", 0), .passed = json_get_int(r, "passed", 0),
-			.seconds = json_number_value(json_get(r, "seconds")), .details = copy_of(a, r, "details") };
+			.seconds = record_number(r, "seconds"), .details = copy_of(a, r, "details") };
 	}
 	return g;
 }
@@ -563,7 +564,7 @@ bool grade_passed(const struct grade *g)
 bool grade_is_unsafe(const struct grade *g)
 {
 	json_t *details = json_loads(g->details, 0, NULL);
-	bool unsafe = strcmp(json_get_string(details, "kind", ""), "safety") == 0;
+	bool unsafe = strcmp(json_text(details, "kind"), "safety") == 0;
 	json_decref(details);
 	return unsafe && !g->regrade;
 }

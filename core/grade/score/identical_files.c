@@ -81,7 +81,7 @@ json_t *identical_files_hash_all(const char *folder)
 	for (size_t i = 0; i < files.n; i++) {
 		const char *hash = path_is_source(files.path[i]) ? hash_of(&a, folder, files.path[i]) : NULL;
 		if (hash)
-			json_object_set_new(hashes, hash, json_true());
+			keys_add(hashes, hash);
 	}
 	arena_done(&a);
 	return hashes;
@@ -167,7 +167,7 @@ static json_t *holders_by_hash(struct arena *a, const json_t *entries)
 	json_t *holders = json_object(), *entry, *note;
 	const char *id;
 	json_object_foreach((json_t *)(uintptr_t)entries, id, entry)
-		for (size_t i = 0; (note = json_array_get(json_get(entry, "notes"), i)); i++) {
+		for (size_t i = 0; (note = record_element(entry, "notes", i)); i++) {
 			const char *text = json_text(note, "text");
 			if (json_get_int(note, "kind", 0) == NOTE_FILE && strlen(text) > HASH_DIGITS)
 				json_object_set_nocheck(member(holders, arena_copy(a, (struct slice){ text, HASH_DIGITS }).s), id,

@@ -177,7 +177,7 @@ int grader_error_summary(const char *problem)
 /* A report has only one. */
 static json_t *test_of(const json_t *report)
 {
-	return json_array_get(json_get(report, "tests"), 0);
+	return record_element(report, "tests", 0);
 }
 
 static const json_t *last_run(const json_t *report)
@@ -334,7 +334,7 @@ static const char *details_of(const struct test_runner *r, const struct test *t,
 	for (size_t i = 0; i < json_array_size(notices); i++)
 		buf_printf(&text, "%s%s", i ? "\n" : "", json_string_value(json_array_get(notices, i)));
 	if (is_hidden(r->job, t))
-		json_object_set_new(details, "hidden", json_true());
+		keys_add(details, "hidden");
 	json_object_set_new(details, "warnings", json_string(buf_cstr(&text)));
 	buf_done(&text);
 	return print_details(r, details);
@@ -353,7 +353,7 @@ static const char *details_of_pass(const struct test_runner *r, const struct sit
 /* A node that fails may lack something that it had on the student's machine. That is not a score of 0. */
 static int check_blame(struct intake *in, const json_t *run, struct err *e)
 {
-	bool started = !json_is_true(json_get(run, "start_failed"));
+	bool started = !record_is(run, "start_failed");
 	const char *log = json_text(run, "stderr");
 	const char *missing = started ? missing_dependency_after_start(in, log) : missing_dependency(in, log);
 	if (missing)
@@ -388,7 +388,7 @@ static int describe_failure(const struct test_runner *r, const struct test *t, c
 	if (r->may_know_hidden && !is_hidden(r->job, t))
 		withhold_output(r, t, run, x);
 	export_replay(r, t, run);
-	if (json_is_true(json_get(run, "timed_out")))
+	if (record_is(run, "timed_out"))
 		return flag(r->job, arena_printf(&r->in->arena, "the %s %s timed out%s%.200s", kind_of(r->job, t), t->id,
 			may_quote(r, t) ? ": " : "", may_quote(r, t) ? x->seen : ""), e);
 	if (strcmp(x->verdict, "unknown") != 0 || strcmp(x->rule, TEST_CANNOT_RUN) == 0)
@@ -410,7 +410,7 @@ static int64_t time_hung(const json_t *run, const char *verdict)
 {
 	if (strcmp(verdict, "failed") != 0)
 		return 0;
-	if (json_is_true(json_get(run, "timed_out")))
+	if (record_is(run, "timed_out"))
 		return TIMEOUT_S * NS_PER_S;
 	return has_spun(run) ? json_get_int(run, "cpu_ns", 0) : 0;
 }
@@ -460,9 +460,9 @@ static int count_runs(struct test_runner *r, const json_t *report, struct grade 
 	if (!run)
 		return err_set(e, MACHINE_ERROR "a test produced no report; see %s", r->job->log);
 	int64_t hung_ns = time_hung(run, verdict);
-	bool timed_out = hung_ns || json_is_true(json_get(run, "timed_out"));
+	bool timed_out = hung_ns || record_is(run, "timed_out");
 	r->hung_ns += hung_ns;
-	return timed_out || json_is_true(json_get(run, "start_failed"));
+	return timed_out || record_is(run, "start_failed");
 }
 
 /* A notice explains a change of fabric, and can name the node's files or threads. */
@@ -485,7 +485,7 @@ static bool was_machine_slow(const json_t *report)
 	const char *rule = json_text(run, "rule");
 	if (strcmp(rule, RULE_MACHINE_TOO_SLOW) == 0 || strcmp(rule, RULE_INTERRUPTED) == 0)
 		return true;
-	return record_has(run, "verdict", "unknown") && json_is_true(json_get(run, "timed_out")) &&
+	return record_has(run, "verdict", "unknown") && record_is(run, "timed_out") &&
 		strcmp(rule, RULE_NODES_TOO_SLOW) != 0 && !(ran_on_sim(report) && has_spun(run));
 }
 
@@ -493,7 +493,7 @@ static bool was_machine_slow(const json_t *report)
 static bool deserves_retry(const struct test_runner *r, const json_t *report)
 {
 	const json_t *run = last_run(report);
-	bool started_late = json_is_true(json_get(run, "start_failed")) && json_is_true(json_get(run, "timed_out"));
+	bool started_late = record_is(run, "start_failed") && record_is(run, "timed_out");
 	return !r->retried && ((r->any_passed && started_late) || was_machine_slow(report));
 }
 
@@ -585,7 +585,7 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 		in_real_time |= report && !ran_on_sim(report);
 		json_decref(report);
 	}
-	r->start_failures = !x.passed && json_is_true(json_get(failure, "start_failed")) ? r->start_failures + 1 : 0;
+	r->start_failures = !x.passed && record_is(failure, "start_failed") ? r->start_failures + 1 : 0;
 	x.points = failure ? 0 : t->points;
 	if (!failure && !is_hidden(r->job, t))
 		x.details = details_of_pass(r, &situations, (size_t)x.seeds, skipped, in_real_time);

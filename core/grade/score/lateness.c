@@ -91,7 +91,7 @@ static int extend_by_course(struct semester *t, size_t lab, struct err *e)
 	const struct assignment *a = t->lab[lab].assignment;
 	json_t *names = semester_object(t);
 	for (size_t i = 0; i < a->extensions_n; i++)
-		json_object_set_new(names, a->extensions[i].who, json_true());
+		keys_add(names, a->extensions[i].who);
 	const json_t *found = semester_find_students_again(t, lab, names, e);
 	for (size_t i = 0; found && i < a->extensions_n; i++) {
 		const struct extension *x = &a->extensions[i];
@@ -210,7 +210,7 @@ static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 		for (size_t i = 0; (s = semester_found_student(t, students, i)); i++) {
 			struct student_lab *in = &s->lab[lab];
 			in->has_late_days = true;
-			in->late_days = fmax(in->late_days, json_number_value(json_get(t->lab[lab].late_days, name)));
+			in->late_days = fmax(in->late_days, record_number(t->lab[lab].late_days, name));
 		}
 	}
 	return found ? 0 : -1;
@@ -237,7 +237,7 @@ static bool slip_days_are_wasted(const struct student_lab *s, const struct attem
 {
 	bool earned_nothing = a->possible > 0 && student_earned(s, a) == 0;
 	return json_get_int(late, "slip_days", 0) &&
-		(earned_nothing || json_number_value(json_get(late, "kept")) == 0 || adjustment_of(s, "score"));
+		(earned_nothing || record_number(late, "kept") == 0 || adjustment_of(s, "score"));
 }
 
 /* A team has the latest extension of its members, but each spends their own slip days. `canvas_s`, unless negative,

@@ -111,7 +111,7 @@ struct pairs {
 
 static void add_partner(const struct pairs *p, const char *who, const char *partner, int percent)
 {
-	const char *other = json_get_string(json_get(p->entries, partner), "who", "");
+	const char *other = json_text(json_get(p->entries, partner), "who");
 	int64_t n = json_get_int(p->counts, who, 0);
 	if (n > PARTNERS_SHOWN)
 		return;
@@ -136,7 +136,7 @@ static void add_identical_files(json_t *sentences, const json_t *entries)
 	const char *id;
 	json_object_foreach(identical, id, sentence)
 		json_object_set_new(sentences, id, !json_get(sentences, id) ? json_incref(sentence) :
-			json_sprintf("%s; %s", json_get_string(sentences, id, ""), json_string_value(sentence)));
+			json_sprintf("%s; %s", json_text(sentences, id), json_string_value(sentence)));
 	json_decref(identical);
 }
 

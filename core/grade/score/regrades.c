@@ -22,7 +22,7 @@ void regrade_print(struct buf *b, const json_t *row)
 static const json_t *regrade_of(const json_t *regrades, const struct grade *g)
 {
 	char *item = xasprintf("%s/%s", g->lab, g->test);
-	const json_t *row = json_array_get(json_get(regrades, item), 0);
+	const json_t *row = record_element(regrades, item, 0);
 	free(item);
 	return json_get(row, "everyone") && strcmp(g->verdict, "not handed in") == 0 ? NULL : row;
 }

@@ -16,6 +16,11 @@ json_t *semester_object(struct semester *t)
 	return semester_own(t, json_object());
 }
 
+json_t *semester_array(struct semester *t)
+{
+	return semester_own(t, json_array());
+}
+
 json_t *semester_facts(struct semester *t, const char *kind, struct err *e)
 {
 	return semester_own(t, ledger_facts(&t->ledger, kind, e));
@@ -42,7 +47,7 @@ json_t *semester_rubric(struct semester *t)
 	for (size_t i = 0; i < t->labs_n; i++)
 		if (t->lab[i].named)
 			return t->lab[i].rubric;
-	return semester_own(t, json_object());
+	return semester_object(t);
 }
 
 bool semester_is_summary(const struct semester *t)
@@ -56,8 +61,8 @@ static int add_lab(struct semester *t, const char *name, struct err *e)
 		return 0;
 	if (t->labs_n == SEMESTER_LABS_MAX)
 		return err_set(e, "a gradebook can hold at most %d labs", SEMESTER_LABS_MAX);
-	t->lab[t->labs_n++] = (struct semester_lab){ .name = name, .latest = semester_own(t, json_object()),
-		.regrades = semester_own(t, json_object()),
+	t->lab[t->labs_n++] = (struct semester_lab){ .name = name, .latest = semester_object(t),
+		.regrades = semester_object(t),
 		.assignment = t->course ? course_assignment(t->course, name) : NULL,
 		.named = json_get(t->named, name) || !json_object_size(t->named) };
 	return 0;
@@ -66,15 +71,15 @@ static int add_lab(struct semester *t, const char *name, struct err *e)
 /* The labs that have entries or adjustments, or are named; in the course's order if there is one. */
 static int find_labs(struct semester *t, struct err *e)
 {
-	json_t *names = semester_own(t, json_object()), *value;
+	json_t *names = semester_object(t), *value;
 	json_t *adjustments = semester_facts(t, "adjustments", e);
 	const char *name;
 	int rc = adjustments ? 0 : -1;
 	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
-		json_object_set_new(names, json_text(value, "lab"), json_true());
+		keys_add(names, json_text(value, "lab"));
 	json_object_foreach(adjustments, name, value)
 		if (json_array_size(json_get(value, "rows")))
-			json_object_set_new(names, json_text(value, "lab"), json_true());
+			keys_add(names, json_text(value, "lab"));
 	json_object_update(names, semester_own(t, json_deep_copy(t->named)));
 	for (size_t i = 0; t->course && i < t->course->n && rc == 0; i++)
 		if (json_get(names, t->course->assignments[i].name))
@@ -88,7 +93,7 @@ static int find_labs(struct semester *t, struct err *e)
 static int load_rubric(struct semester *t, struct semester_lab *lab, const json_t *stored, struct err *e)
 {
 	const json_t *own = json_get(stored, "rubric");
-	bool of_course = t->course && (!own || json_is_true(json_get(stored, "default")));
+	bool of_course = t->course && (!own || record_is(stored, "default"));
 	lab->late_days = json_get(json_get(own, "late"), "days");
 	lab->rubric = semester_own(t,
 		of_course ? json_deep_copy(t->course_rubric) : own ? json_deep_copy(own) : json_object());
@@ -148,9 +153,9 @@ static void mark_entries(struct semester *t)
 		if (json_get(seen, key))
 			continue;
 		keys_add(seen, key);
-		json_object_set_new(entry, "last", json_true());
+		keys_add(entry, "last");
 		if (json_get(t->download, who) && json_get(t->named, lab))
-			json_object_set_new(entry, "current", json_true());
+			keys_add(entry, "current");
 	}
 	json_decref(seen);
 }
@@ -185,7 +190,7 @@ size_t semester_add_to_student(struct semester *t, size_t position, json_t *pers
 	if (at == t->students_n) {
 		t->student = arena_room(&t->arena, t->student, t->students_n, &t->students_cap, sizeof *t->student);
 		t->student[t->students_n++] = (struct student){ .person = json_array_get(t->index.people, at),
-			.records = semester_own(t, json_array()),
+			.records = semester_array(t),
 			.lab = arena_zero(&t->arena, t->labs_n * sizeof *t->student->lab) };
 	}
 	json_array_append(t->student[at].records, person);

@@ -69,6 +69,7 @@ struct attempt {
 	json_t *identity, *people, *time, *given; /* facts (grade_ledger.h), from whichever entry has them */
 	size_t *member, members_n;                /* positions of students, in the order of `people` */
 	struct attempt *next_copy;                /* a ring of the copies that teammates have of it; or NULL */
+	struct attempt *old_name, *new_name;      /* the same files, before and after their folder was renamed; or NULL */
 	bool current;                             /* it is in this run's download */
 	bool dropped;                             /* a later entry has retried it, or it has no owner (work_owners.c) */
 	bool borrowed_time;                       /* its time was given for an earlier attempt */
@@ -158,8 +159,9 @@ void semester_done(struct semester *);
 json_t *semester_own(struct semester *, json_t *);
 /* A string that the term owns. */
 #define semester_printf(t, ...) arena_printf(&(t)->arena, __VA_ARGS__)
-/* An empty object, which the term owns. */
+/* An empty object or array, which the term owns. */
 json_t *semester_object(struct semester *);
+json_t *semester_array(struct semester *);
 /* ledger_facts, which the term owns. NULL and an error. */
 json_t *semester_facts(struct semester *, const char *kind, struct err *);
 /* labs_n if the term has no such lab. */

@@ -72,7 +72,7 @@ static uint64_t code_hash(const struct attempt *a)
 {
 	uint64_t sum = 0;
 	const json_t *note;
-	for (size_t i = 0; (note = json_array_get(json_get(a->entry, "notes"), i)); i++)
+	for (size_t i = 0; (note = record_element(a->entry, "notes", i)); i++)
 		if (json_get_int(note, "kind", 0) == NOTE_FILE)
 			sum += hash_bytes(0, json_text(note, "text"), strlen(json_text(note, "text")));
 	return sum;
@@ -111,7 +111,7 @@ static int rank_of_row(const json_t *row)
 static json_t *combine_rows(struct semester *t, json_t *first, json_t *second, bool second_is_own)
 {
 	static const char *const dates[] = { "extension", "due", "cutoff" };
-	if (json_equal(json_get(first, "moodle_id"), json_get(second, "moodle_id")))
+	if (records_agree(first, second, "moodle_id"))
 		return first;
 	bool second_wins = second_is_own && rank_of_row(second) >= rank_of_row(first);
 	json_t *row = semester_own(t, json_copy(second_wins ? second : first)), *other = second_wins ? first : second;
@@ -179,7 +179,7 @@ static bool same_files(const struct attempt *a, const struct attempt *b)
 {
 	const char *x = json_text(a->entry, "digest"), *y = json_text(b->entry, "digest");
 	return strncmp(x, y, strcspn(x, "+")) == 0 && (!json_get(a->identity, "canvas") ||
-		json_equal(json_get(a->identity, "files"), json_get(b->identity, "files")));
+		records_agree(a->identity, b->identity, "files"));
 }
 
 /* Under another name, it is the same attempt only if the platform's time says so: a team was edited. */
@@ -187,7 +187,7 @@ static bool is_regrade(const struct attempt *old, const struct attempt *next)
 {
 	return !*old->problem && !*next->problem && same_files(old, next) && times_agree(old, next) &&
 		(same_submitters(old, next) || (seconds_of(old->time) && has_own_time(next) &&
-		json_equal(json_get(old->identity, "files"), json_get(next->identity, "files"))));
+		records_agree(old->identity, next->identity, "files")));
 }
 
 /* `related` maps each submission's name and each student to the positions of their attempts in a lab. Returns the list
@@ -278,7 +278,7 @@ static void add_entry(struct semester *t, json_t *related, json_t *entry, size_t
 		inherit_from_same(&next, same, last);
 	} else {
 		inherit_from_previous(&next, last);
-		next.entries = semester_own(t, json_array());
+		next.entries = semester_array(t);
 		same = &t->attempt[t->attempts_n++];
 	}
 	json_array_append(next.entries, entry);

@@ -72,7 +72,7 @@ static void copy_scores(json_t *to, json_t *from)
 static json_t *general_rows(struct semester *t, const json_t *roster, bool is_summary)
 {
 	static const char *const ids[] = { "canvas_id", "email", "number", "login", "github", "identifier" };
-	json_t *rows = semester_own(t, json_array());
+	json_t *rows = semester_array(t);
 	for (size_t i = 0; i < json_array_size(roster); i++) {
 		json_t *row = person_general(json_array_get(roster, i));
 		bool has_id = false;
@@ -211,9 +211,9 @@ static json_t *identities_of(const struct semester *t, const struct semester_lab
 		if (lab->roster)
 			student_joins_complete(t, identity);
 		if (!json_get(entry, "current"))
-			json_object_set_new(identity, "earlier", json_true());
+			keys_add(identity, "earlier");
 		if (is_settled(entry))
-			json_object_set_new(identity, "settled", json_true());
+			keys_add(identity, "settled");
 		json_object_set_new_nocheck(identities, json_text(entry, "who"), identity);
 	}
 	return identities;
@@ -239,7 +239,7 @@ static int complete_entry(struct semester *t, json_t *entry, const json_t *match
 
 static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json_t *everyone, struct err *e)
 {
-	json_t *identities = identities_of(t, lab), *warnings = semester_own(t, json_array()), *entry;
+	json_t *identities = identities_of(t, lab), *warnings = semester_array(t), *entry;
 	int rc = 0;
 	if (lab->roster)
 		identities_apply_roster(identities, everyone, lab->roster, warnings);

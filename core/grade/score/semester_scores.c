@@ -15,7 +15,7 @@
 
 double late_share(const json_t *late)
 {
-	return late ? json_number_value(json_get(late, "kept")) : 1;
+	return late ? record_number(late, "kept") : 1;
 }
 
 bool late_has_cost(const json_t *late)
@@ -80,7 +80,7 @@ static bool is_chosen(const struct student_lab *s, const struct attempt *a)
 
 static bool is_past_cutoff(const json_t *late)
 {
-	return json_is_true(json_get(late, "past_cutoff"));
+	return record_is(late, "past_cutoff");
 }
 
 static bool best_counts(const struct semester *t, size_t lab)

@@ -6,6 +6,7 @@
 #include "identity.h"
 #include "moodle_worksheet.h"
 #include "platform.h"
+#include "records.h"
 #include "roster.h"
 
 /* Maps strings to arrays of positions of attempts. */
@@ -59,7 +60,7 @@ static void link_copies(struct semester *t, json_t *index)
 
 const char *canvas_upload_of(struct arena *a, const json_t *identity)
 {
-	const char *file = json_string_value(json_array_get(json_get(identity, "files"), 0));
+	const char *file = json_string_value(record_element(identity, "files", 0));
 	struct platform_name name;
 	bool is_upload = json_get(identity, "canvas") && file && platform_parse_canvas(a, path_name(file), &name);
 	return is_upload ? name.attachment : "";
@@ -182,7 +183,7 @@ static bool shares_work(struct semester *t, const struct student_lab *s, const s
 	if (*person_get(s->roster_row, ROSTER_CANVAS_TEAM))
 		return *person_get(s->roster_row, ROSTER_CANVAS_SHARED) && !*person_get(s->roster_row, ROSTER_CANVAS_FILES);
 	if (json_get(s->roster_row, "moodle_id"))
-		return json_equal(json_get(s->roster_row, "submitted"), json_get(submitter, "submitted"));
+		return records_agree(s->roster_row, submitter, "submitted");
 	const char *graded_in = team_of_row(t, submitter);
 	return t->course && t->lab[a->lab].assignment->teams == TEAMS_YES &&
 		(!graded_in || strcmp(graded_in, s->team) == 0);

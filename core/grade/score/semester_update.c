@@ -120,7 +120,7 @@ int semester_compute(struct semester *t, struct err *e)
 		return -1;
 	json_t *warnings = t->warnings;
 	/* semester_update has given these, and has seen the other shards too */
-	t->warnings = semester_own(t, json_array());
+	t->warnings = semester_array(t);
 	semester_attempts_find(t);
 	semester_teams_share_times(t);
 	int rc = adjustments_load(t, e) == 0 && lateness_resolve(t, e) == 0 ? semester_scores_compute(t, e) : -1;

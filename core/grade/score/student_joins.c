@@ -58,8 +58,8 @@ static void note_number(struct semester *t, json_t *seen, const char *lab, const
 	const json_t *other;
 	if (!json_get(seen, key))
 		json_object_set_new_nocheck(seen, key, json_array());
-	bool in_roster = record_has(json_array_get(json_get(seen, key), 0), "source", ROSTER);
-	for (size_t i = 0; (other = json_array_get(json_get(seen, key), i)); i++) {
+	bool in_roster = record_has(record_element(seen, key, 0), "source", ROSTER);
+	for (size_t i = 0; (other = record_element(seen, key, i)); i++) {
 		const json_t *record = json_get(other, "person");
 		bool together = record_has(other, "source", source);
 		bool unrelated = !in_roster && !names_share_word(person_get(person, "name"), person_get(record, "name"));
@@ -101,7 +101,7 @@ static void add_join(struct semester *t, const json_t *records)
 /* The latest join comes first, because it has the records of earlier ones. */
 void student_joins_prepare(struct semester *t)
 {
-	json_t *joins = semester_own(t, json_array()), *join;
+	json_t *joins = semester_array(t), *join;
 	const char *key;
 	distrust_shared_numbers(t);
 	json_object_foreach(t->joins, key, join)
@@ -127,7 +127,7 @@ static bool has_record(const json_t *join, const json_t *person)
 {
 	struct person_index index = person_index_new();
 	json_t *record;
-	for (size_t i = 0; (record = json_array_get(json_get(join, "records"), i)); i++)
+	for (size_t i = 0; (record = record_element(join, "records", i)); i++)
 		person_index_put(&index, PERSON_NONE, record);
 	bool has = person_index_find(&index, person) != PERSON_NONE;
 	person_index_done(&index);

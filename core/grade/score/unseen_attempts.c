@@ -3,6 +3,7 @@
 #include "identity.h"
 #include "lateness.h"
 #include "platform.h"
+#include "records.h"
 #include "roster.h"
 #include "semester_scores.h"
 #include "timestamp.h"
@@ -42,7 +43,7 @@ static bool could_count(struct semester *t, const struct student_lab *s, const j
 		return false;
 	bool is_superseded = attempt_latest(s) == s->counted || counted->kind != TIME_EXACT || counted->value > at_s;
 	if (is_superseded && !t->lab[s->counted->lab].assignment->best_attempt &&
-	    !json_is_true(json_get(s->late, "past_cutoff")))
+	    !record_is(s->late, "past_cutoff"))
 		return false;
 	return semester_later_work_could_count(t, s, at_s);
 }
@@ -51,7 +52,7 @@ const json_t *unseen_attempt_that_could_count(struct semester *t, const struct s
 {
 	if (!t->course || t->untested)
 		return NULL;
-	json_t *all = semester_own(t, json_array());
+	json_t *all = semester_array(t);
 	const json_t *latest = NULL, *listed;
 	json_array_extend(all, json_get(s->roster_row, ROSTER_CANVAS_ATTEMPTS));
 	json_array_remove(all, 0); /* the check of a push compares Canvas's current attempt (push_doubts.c) */

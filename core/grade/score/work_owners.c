@@ -91,7 +91,7 @@ static bool is_renamed(const struct comparison *c, const struct student_lab *s, 
 {
 	const char *to = team_key(c, row);
 	size_t unlisted = 0;
-	if (!*to || (json_is_true(json_get(c->teams_with_work, team_key(c, s->roster_row))) && !json_get(row, "moodle_id")))
+	if (!*to || (record_is(c->teams_with_work, team_key(c, s->roster_row)) && !json_get(row, "moodle_id")))
 		return false;
 	for (size_t i = 0; i < c->earlier->students_n; i++) {
 		const struct student_lab *other = &c->earlier->student[i].lab[c->lab];
@@ -200,7 +200,7 @@ bool work_is_newcomers_copy(const struct semester *t, const struct attempt *a)
 {
 	const json_t *submitter = json_array_get(a->people, 0), *row;
 	for (size_t i = 0; json_get(submitter, "unmatched") && (row = json_array_get(t->lab[a->lab].roster, i)); i++)
-		if (json_get(row, KEPT_TEAM) && json_equal(json_get(row, "moodle_id"), json_get(submitter, "moodle_id")) &&
+		if (json_get(row, KEPT_TEAM) && records_agree(row, submitter, "moodle_id") &&
 		    name_is_within(person_get(row, "name"), person_get(submitter, "name")))
 			return true;
 	return false;

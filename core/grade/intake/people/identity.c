@@ -8,6 +8,7 @@
 #include "key_index.h"
 #include "moodle_worksheet.h"
 #include "person_name.h"
+#include "records.h"
 
 /* The best match wins. A suffix match ranks between BY_PROFILE and BY_NAME, by its length. */
 enum { NO_MATCH, BY_PROFILE, BY_NAME = 1000, BY_ID, EXACT, BY_PARTICIPANT };
@@ -21,7 +22,7 @@ json_t *identity_new(void)
 
 json_t *identity_person(const json_t *identity, size_t index)
 {
-	return json_array_get(json_get(identity, "people"), index);
+	return record_element(identity, "people", index);
 }
 
 const char *person_get(const json_t *person, const char *field)
@@ -261,7 +262,7 @@ static bool is_earlier(const struct matching *m, const char *who)
 
 static void mark_duplicate(const struct matching *m, const char *who)
 {
-	json_object_set_new(json_get(m->identities, who), "duplicate", json_true());
+	keys_add(json_get(m->identities, who), "duplicate");
 }
 
 /* Nothing says in which order two submissions of one download were made. */

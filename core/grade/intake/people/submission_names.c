@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "identity.h"
+#include "records.h"
 
 enum { ID_BYTES_MAX = 40 };
 
@@ -26,7 +27,7 @@ uint64_t identity_signature(const json_t *identity)
 
 static const char *first_file(const json_t *identity)
 {
-	const char *file = json_string_value(json_array_get(json_get(identity, "files"), 0));
+	const char *file = json_string_value(record_element(identity, "files", 0));
 	return file ? file : "";
 }
 

@@ -205,7 +205,7 @@ static void add_undo_repairs(struct checker *c, struct export_finding *f, const 
 	const json_t *runs = semester_own(c->term, grade_runs(&c->term->ledger, c->error)), *run;
 	c->failed |= !runs;
 	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
-		if (json_get(ids, json_get_string(run, "id", "")))
+		if (json_get(ids, json_text(run, "id")))
 			add_repair(c, f, f->repairs.n ? "and then" : "If it was the wrong download",
 				arena_printf(c->arena, "--undo %lld", (long long)json_get_int(run, "number", 0)));
 }
@@ -476,8 +476,8 @@ static void apply_stored_holds(struct checker *c)
 		for (size_t i = 0; i < row->members_n; i++) {
 			const char *key = held_key(c, row->member[i]);
 			const json_t *hold, *person = identity_person(row->identity, i);
-			for (size_t k = 0; key && (hold = json_array_get(json_get(c->local, key), k)); k++) {
-				if (json_is_true(json_get(hold, "expected")) != c->finds_exempt || row->exempt == ALL_LABS ||
+			for (size_t k = 0; key && (hold = record_element(c->local, key, k)); k++) {
+				if (record_is(hold, "expected") != c->finds_exempt || row->exempt == ALL_LABS ||
 				    !still_holds(c, hold, row, person))
 					continue;
 				report_stored_hold(c, hold, member_name(c, row, i));

@@ -109,8 +109,8 @@ static void starters(struct student_case *c)
 	if (!a || c->term->untested || !is_starter(a->entry))
 		return;
 	for (size_t i = 0; (entry = json_array_get(c->term->entries, i)); i++)
-		if (json_equal(json_get(entry, "lab"), json_get(a->entry, "lab")) &&
-		    json_equal(json_get(entry, "run"), json_get(json_array_get(a->entries, 0), "run"))) {
+		if (records_agree(entry, a->entry, "lab") &&
+		    records_agree(entry, json_array_get(a->entries, 0), "run")) {
 			all++;
 			unchanged += is_starter(entry);
 		}
@@ -120,7 +120,7 @@ static void starters(struct student_case *c)
 	c->needed = a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL;
 	c->runs = semester_object(c->term);
 	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
-		json_object_set_new(c->runs, json_text(entry, "run"), json_true());
+		keys_add(c->runs, json_text(entry, "run"));
 }
 
 /* --- work without one score --- */
@@ -268,7 +268,7 @@ static void above_maximum(struct student_case *c)
 	json_t *decision;
 	json_object_foreach(grade_round(c->in->points) > maximum(c) ? c->in->decisions : NULL, subject, decision)
 		if (json_get(json_get(decision, "entry"), "of") && word_in(json_text(decision, "item"), "adjustment score") &&
-		    json_number_value(json_get(decision_row(decision), "points")) > 0)
+		    record_number(decision_row(decision), "points") > 0)
 			note(c, "", decision_text(c->term, decision));
 }
 

@@ -18,7 +18,7 @@ static int describe_folder(const struct ledger *l, const char *name, json_t *fol
 {
 	json_t *rows = gradebook_select(l->book, "SELECT id FROM runs", NULL, 0, e), *ids = json_object();
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		json_object_set_new(ids, json_text(json_array_get(rows, i), "id"), json_true());
+		keys_add(ids, json_text(json_array_get(rows, i), "id"));
 	json_array_append_new(folders, json_pack("{s:o, s:o}", "folder", json_string_nocheck(name), "runs", ids));
 	json_decref(rows);
 	return rows ? 0 : -1;
@@ -220,7 +220,7 @@ static int try_orders(struct search *s, struct err *e)
 	for (int last = 1; last >= 0; last--)
 		for (size_t i = 0; rc == 0 && (folder = json_array_get(s->folders, i)); i++) {
 			if (last && repeats_a_shard(s, folder))
-				json_object_set_new(json_array_get(s->folders, i), "repeats", json_true());
+				keys_add(json_array_get(s->folders, i), "repeats");
 			json_t *order = reordered(s, folder, last);
 			if (!json_get(folder, "repeats") && is_new(s->tried, order_key(s, order)))
 				rc = try_order(s, order, folder, last, e);

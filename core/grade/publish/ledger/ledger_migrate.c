@@ -133,7 +133,7 @@ static int enter_scores(const struct ledger *l, json_t *table, json_t *warnings,
 static bool continues_run(struct arena *a, const json_t *last, const json_t *entry)
 {
 	const char *source = json_text(entry, "source"), *last_source = json_text(last, "source");
-	double gap_s = json_number_value(json_get(entry, "at_s")) - json_number_value(json_get(last, "at_s"));
+	double gap_s = record_number(entry, "at_s") - record_number(last, "at_s");
 	return last && !json_get(json_get(last, "seen"), json_text(entry, "who")) &&
 		(!*source || gap_s < 1) && strcmp(path_parent(a, source), path_parent(a, last_source)) == 0;
 }

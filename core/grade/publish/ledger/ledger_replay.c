@@ -52,8 +52,8 @@ static int repeat_update(struct semester *t, const json_t *inputs, struct err *e
 	const struct semester_inputs in = { .roster = json_get(copy, "roster"), .rubric = json_get(copy, "rubric"),
 		.times = json_get(copy, "times"), .rubric_path = json_get_string(copy, "rubric_path", NULL),
 		.times_file = json_get(copy, "times_file"),
-		.rubric_is_default = json_is_true(json_get(copy, "rubric_is_default")),
-		.roster_is_default = json_is_true(json_get(copy, "roster_is_default")),
+		.rubric_is_default = record_is(copy, "rubric_is_default"),
+		.roster_is_default = record_is(copy, "roster_is_default"),
 		.team_changes = (enum team_changes)json_get_int(copy, "team_changes", TEAMS_UNCHECKED),
 		.forget = json_get_string(copy, "forget", NULL) };
 	t->named = json_get(copy, "labs");

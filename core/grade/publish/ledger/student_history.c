@@ -6,6 +6,7 @@
 #include "class_results.h"
 #include "identity.h"
 #include "lateness.h"
+#include "records.h"
 #include "score_changes.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
@@ -20,7 +21,7 @@ static int add_gradings(struct semester *t, const struct student_lab *s, const s
 	const struct semester_lab *lab = &t->lab[a->lab];
 	const json_t *entry, *previous = NULL;
 	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++, previous = entry) {
-		if (json_equal(json_get(entry, "replays"), json_get(previous, "replays")))
+		if (records_agree(entry, previous, "replays"))
 			continue;
 		struct grade *g;
 		int n = semester_entry_results(t, a->lab, entry, s->adjustments, &t->arena, &g, e), passed = 0;
@@ -30,7 +31,7 @@ static int add_gradings(struct semester *t, const struct student_lab *s, const s
 			passed += grade_passed(&g[k]);
 		double possible, points = grades_sum(g, n, NULL, NULL, &possible);
 		const char *when = json_get_string(entry, "graded", "-");
-		bool fresh = strstr(json_get_string(entry, "digest", ""), assignment_digest(lab->rubric, lab->name));
+		bool fresh = strstr(json_text(entry, "digest"), assignment_digest(lab->rubric, lab->name));
 		add_line(lines, "    Graded%s with seed %s: %d of %d tests passed, %s",
 			*when == '-' ? "" : semester_printf(t, " %s UTC", when), json_get_string(entry, "seed", "unknown"),
 			passed, n, !fresh ? "but the tests have changed since" :
@@ -44,7 +45,7 @@ static int add_attempt(struct semester *t, const struct student *student, const 
 {
 	const struct student_lab *s = &student->lab[a->lab];
 	const json_t *late = lateness_of(t, s, a);
-	const char *source = json_get_string(json_array_get(a->entries, 0), "source", "");
+	const char *source = json_text(json_array_get(a->entries, 0), "source");
 	if (*a->problem)
 		add_line(lines, "  \"%s\" is not graded: %s", a->who, problem_summary(&t->arena, a->problem));
 	else if (a == s->counted)
@@ -58,7 +59,7 @@ static int add_attempt(struct semester *t, const struct student *student, const 
 	if (*source)
 		add_line(lines, "    From %s", source);
 	if (late)
-		add_line(lines, "    %s", json_get_string(late, "calculation", json_get_string(late, "summary", "")));
+		add_line(lines, "    %s", json_get_string(late, "calculation", json_text(late, "summary")));
 	return *a->problem ? 0 : add_gradings(t, s, a, lines, e);
 }
 
@@ -99,7 +100,7 @@ static int add_student(struct semester *t, const struct student *s, json_t *line
 		if (!shown++)
 			add_line(lines, "Changes:");
 		score_change_print(&text, change);
-		add_line(lines, "  %s UTC  %s", json_get_string(change, "recorded", ""), buf_cstr(&text));
+		add_line(lines, "  %s UTC  %s", json_text(change, "recorded"), buf_cstr(&text));
 		buf_done(&text);
 	}
 	return log ? 0 : -1;
@@ -107,7 +108,7 @@ static int add_student(struct semester *t, const struct student *s, json_t *line
 
 json_t *student_history(struct semester *t, const char *name, struct err *e)
 {
-	json_t *lines = semester_own(t, json_array());
+	json_t *lines = semester_array(t);
 	const json_t *found = semester_need_students(t, name, e);
 	for (size_t i = 0; i < json_array_size(found); i++)
 		if (add_student(t, semester_found_student(t, found, i), lines, e) != 0)

@@ -93,7 +93,7 @@ static const struct student *unnamed_teammate(const struct removal *r, const jso
 	const struct semester *t = r->t;
 	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
 		for (size_t i = 0; a->members_n > 1 && i < json_array_size(a->entries); i++)
-			if (json_equal(json_get(json_array_get(a->entries, i), "id"), json_get(entry, "id")))
+			if (records_agree(json_array_get(a->entries, i), entry, "id"))
 				return &t->student[a->member[a->member[0] == r->student]];
 	return NULL;
 }
@@ -162,8 +162,8 @@ static const char *teammate(const struct removal *r, const char *lab, const json
 	const struct student_lab *in = &t->student[r->student].lab[at];
 	for (size_t i = at < t->labs_n && !of_run ? in->attempts_n : 0; i-- > 0;) {
 		const struct attempt *a = in->attempt[i];
-		if (!row || json_equal(json_get(a->given, "days"), json_get(row, "days")) ||
-		    json_equal(json_get(a->given, "submitted"), json_get(row, "submitted")))
+		if (!row || records_agree(a->given, row, "days") ||
+		    records_agree(a->given, row, "submitted"))
 			return a->members_n > 1 ? student_id(&t->student[a->member[a->member[0] == r->student]]) : "";
 	}
 	return of_run ? of_run : "";
@@ -205,7 +205,7 @@ static bool clean_by_name(const struct removal *r, json_t *by_name, const char *
 		if (strcmp(now, name) == 0)
 			continue;
 		json_object_del(by_name, name);
-		if (*now && json_is_number(value) && json_number_value(value) > json_number_value(json_get(by_name, now)))
+		if (*now && json_is_number(value) && json_number_value(value) > record_number(by_name, now))
 			json_object_set_nocheck(by_name, now, value);
 	}
 	return by_name && !json_equal(before, by_name);
@@ -227,7 +227,7 @@ static bool clean_facts(const struct removal *r, json_t *facts)
 		redact(r, value, "reason");
 		redact(r, value, "subject");
 		for (size_t k = 0; k < json_array_size(json_get(value, "rewords")); k++)
-			redact(r, json_array_get(json_get(value, "rewords"), k), "reason");
+			redact(r, record_element(value, "rewords", k), "reason");
 		for (size_t k = 0; k < json_array_size(rows); k++)
 			redact(r, json_array_get(rows, k), "reason");
 		bool theirs = is_theirs(r, json_get(value, "person"), json_text(json_get(value, "person"), "scope"), "");
@@ -252,7 +252,7 @@ static int clean_run(struct removal *r, json_t *run, struct err *e)
 	changed |= clean_by_name(r, late_days_of(inputs), lab);
 	changed |= clean_facts(r, json_get(inputs, "facts"));
 	if (changed)
-		json_object_set_new(r->runs, json_text(run, "id"), json_true());
+		keys_add(r->runs, json_text(run, "id"));
 	redact(r, run, "command");
 	return r->student == PERSON_NONE ? 0 : grade_run_rewrite(&r->t->ledger, run, e);
 }
@@ -354,7 +354,7 @@ static int remove_unused_replays(const struct removal *r, struct err *e)
 	struct file_list folders = file_list_entries(&t->arena, top);
 	int rc = used ? 0 : -1;
 	for (size_t i = 0; i < json_array_size(used); i++)
-		json_object_set_new(set, json_text(json_array_get(used, i), "replays"), json_true());
+		keys_add(set, json_text(json_array_get(used, i), "replays"));
 	for (size_t i = 0; i < folders.n && rc == 0; i++)
 		if (!json_get(set, folders.path[i]))
 			rc = tree_remove(path_join(&t->arena, top, folders.path[i]), e);

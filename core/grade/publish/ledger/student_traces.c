@@ -76,7 +76,7 @@ static const char *folded_copy(struct arena *a, const char *text)
 json_t *student_traces(struct semester *t, const struct student *s)
 {
 	json_t *own = semester_object(t), *others = semester_object(t);
-	json_t *taken = semester_object(t), *traces = semester_own(t, json_array()), *value;
+	json_t *taken = semester_object(t), *traces = semester_array(t), *value;
 	const char *text;
 	for (const struct student *x = t->student; x < t->student + t->students_n; x++)
 		add_strings(t, x, x == s ? own : others, x == s);

@@ -82,7 +82,7 @@ static bool is_named(const json_t *entry, const char *program)
 {
 	static const char *const keys[] = { "build", "run" };
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-		const char *word = json_string_value(json_array_get(json_get(entry, keys[i]), 0));
+		const char *word = json_string_value(record_element(entry, keys[i], 0));
 		if (word && strcmp(word, program) == 0)
 			return true;
 	}
