@@ -70,6 +70,55 @@ class Refusals(EntryTest):
         self.assertEqual(self.scores(), ["9", "9", "11"])
 
 
+class MovedRows(EntryTest):
+    def times(self, *rows, status=0):
+        self.put({"times.csv": "\n".join(["student,days", *rows, ""])})
+        return self.dlab("class", *ONE, "--times", "times.csv", status=status)
+
+    def test_a_corrected_name(self):
+        self.adjust("first.csv", "b,,2,effort")
+        self.adjust("first.csv", "a,score,9,oral", "b,,2,effort")
+        said = self.adjust("first.csv", "c,score,9,oral", "b,,2,effort", status=3)
+        self.assertEqual(codes(said), {"new-reason"})
+        self.adjust("first.csv", status=3)
+        self.assertEqual(self.scores(), ["held", "2", "9"])
+        self.adjust("first.csv", "a,score,withdrawn,oral")
+        self.assertEqual(self.scores(), ["10", "2", "9"])
+
+    def test_the_only_row_can_count_for_both(self):
+        self.adjust("first.csv", "a,,-2,style")
+        self.adjust("first.csv", "b,,-2,style", status=3)
+        self.dlab(*ONE, "--confirm", "new-reason")
+        self.assertEqual(self.scores(), ["8", "0", "missing"])
+
+    def test_new_rows_under_an_old_name(self):
+        self.adjust("first.csv", "a,score,4,")
+        self.adjust("first.csv", "b,score,4,", "c,score,3,")
+        self.assertEqual(self.scores(), ["4", "4", "3"])
+
+    def test_only_the_last_version_is_compared(self):
+        self.adjust("first.csv", "a,score,4,")
+        self.adjust("first.csv", "b,score,3,")
+        self.adjust("first.csv", "b,score,3,", "c,score,4,")
+        self.assertEqual(self.scores(), ["4", "3", "4"])
+
+    def test_an_excuse_has_no_score_to_hold(self):
+        self.adjust("first.csv", "a,excused,,ill")
+        self.assertIn("a still has it: excused (ill)", self.adjust("first.csv", "b,excused,,ill"))
+
+    def test_a_time(self):
+        self.put(course())
+        self.times("a,2")
+        self.assertEqual(codes(self.times("b,2", status=3)), {"new-reason"})
+        self.adjust("first.csv", "b,,1,effort", status=3)
+        self.dlab("--undo", "4", status=3)
+        self.assertEqual(self.scores(), ["held", "0", "missing"])
+        self.times("a,0", "b,2")
+        self.put({"class/c": own_work("c")})
+        self.times("a,0", "c,2")
+        self.assertEqual(self.scores()[:2], ["10", "0"])
+
+
 class SetScores(EntryTest):
     def test_a_later_entry(self):
         self.adjust("first.csv", "a,,-1,style", "a,score,8,regrade", "b,score,4,oral")

@@ -9,6 +9,7 @@
 #include "identity.h"
 #include "person_name.h"
 #include "records.h"
+#include "semester_attempts.h"
 #include "workspace.h"
 
 #define ADDITIVE "adjustment"
@@ -237,6 +238,8 @@ struct file {
 	const json_t *author;
 	json_t *given;     /* maps group_id to what the file said when it was last passed */
 	json_t *originals; /* the ids of the files that it repeats a row of, as keys */
+	json_t *groups;    /* maps group_id to what the file says now */
+	struct file_edit *edit;
 };
 
 /* The file's rows about one lab, item and student. */
@@ -279,7 +282,7 @@ static const json_t *counting_rows(const struct group *g)
 	return g->in ? json_get(g->in->adjustments, g->item) : NULL;
 }
 
-static const char *row_hash(struct semester *t, const json_t *row)
+const char *row_hash(struct semester *t, const json_t *row)
 {
 	return ledger_hash(&t->arena, ledger_json_text(&t->arena, row));
 }
@@ -297,6 +300,11 @@ static json_t *hash_rows(struct semester *t, const json_t *rows)
 static const char *former_row(const struct group *g, const json_t *row)
 {
 	return json_text(g->given, ledger_hash(&g->file->term->arena, json_text(row, "reason")));
+}
+
+static bool is_repeated(const struct group *g, const json_t *row)
+{
+	return strcmp(former_row(g, row), row_hash(g->file->term, row)) == 0;
 }
 
 /* A row that counts, and that the file does not mention. */
@@ -388,7 +396,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 	const char *reason = json_text(row, "reason"), *key = g->key;
 	const json_t *current = current_decision(g, reason), *counting = decision_row(current);
 	const json_t *points = json_get(row, "points"), *former_points = json_get(counting, "points");
-	bool is_withdrawal = json_get(row, "withdrawn"), is_repeat = strcmp(former_row(g, row), row_hash(t, row)) == 0;
+	bool is_withdrawal = json_get(row, "withdrawn"), is_repeat = is_repeated(g, row);
 	json_t *rows = semester_own(t, json_pack("[O*]", is_withdrawal ? NULL : row));
 	bool is_known = json_equal(rows, json_get(current, "rows")), is_zero = json_number_value(points) == 0;
 	if (is_withdrawal && !is_known && !withdraws(reason, counting))
@@ -483,14 +491,60 @@ static void find_history(const struct file *f, json_t *groups)
 			json_object_set(f->given, group_id(f->term, value), json_get(value, "given"));
 	json_object_foreach(groups, key, value) {
 		const struct group g = group_of(f, key, value);
+		json_object_set(f->groups, group_id(f->term, value), value);
 		for (size_t i = 0; (row = record_element(value, "rows", i)); i++) {
 			adopt_known_spelling(&g, row);
+			f->edit->rows++;
+			f->edit->repeats |= is_repeated(&g, row);
 			const json_t *current = current_decision(&g, json_text(row, "reason"));
 			const char *file = json_text(current, "file");
 			if (json_equal(row, decision_row(current)) && strcmp(file, f->id) != 0)
 				keys_add(f->originals, file);
 		}
 	}
+}
+
+/* The file now gives the decision's row to another student. It cannot have meant work that has arrived since. */
+static bool has_moved(const struct file *f, const json_t *decision)
+{
+	const char *key;
+	json_t *about;
+	json_object_foreach(f->groups, key, about) {
+		const json_t *row = find_reason(json_get(about, "rows"), json_text(decision_row(decision), "reason"));
+		if (!json_equal(row, decision_row(decision)) || !records_agree(about, decision, "lab") ||
+		    !records_agree(about, decision, "item"))
+			continue;
+		const struct group g = group_of(f, key, about);
+		if (g.in && !is_repeated(&g, row) &&
+		    !(g.in->attempts_n && entry_follows(attempt_first_entry(g.in->attempt[0]), decision)))
+			return true;
+	}
+	return false;
+}
+
+/* Notes the rows of `last`, a stored fact about the file's rows, that still count but are no longer in the file. */
+static int find_deleted_rows(const struct file *f, const char *key, json_t *last, struct err *e)
+{
+	struct semester *t = f->term;
+	const struct student_lab *s = semester_find_work(t, last);
+	const char *id = group_id(t, last), *subject;
+	const json_t *listed = json_get(json_get(f->groups, id), "rows");
+	const struct group g = { .file = f, .given = json_get(f->given, id) };
+	json_t *decision;
+	if (!s || g.given != json_get(last, "given"))
+		return 0;
+	json_object_foreach(s->decisions, subject, decision) {
+		const json_t *row = decision_row(decision);
+		bool is_listed = json_get(decision, "subject") ? find_reason(listed, json_text(row, "reason")) : listed;
+		if (!row || is_listed || is_missing_zero(row) || !records_agree(decision, last, "item") ||
+		    !is_repeated(&g, row))
+			continue;
+		f->edit->deleted++;
+		if (has_moved(f, decision))
+			dispute_note_move(t, f->edit, last, subject, decision);
+	}
+	keys_add(last, "deleted");
+	return listed ? 0 : ledger_put_fact(&t->ledger, FACT_DECISION, key, json_incref(last), e);
 }
 
 /* A hash, because the path could name a student. */
@@ -514,7 +568,8 @@ int decisions_store(struct semester *t, json_t *groups, const char *path, struct
 	const struct file f = { .term = t, .path = path, .id = decisions_file_id(&t->arena, path),
 		.stored = semester_facts(t, FACT_DECISION, e),
 		.author = json_get(json_array_get(runs, json_array_size(runs) - 1), "author"),
-		.given = semester_object(t), .originals = semester_object(t) };
+		.given = semester_object(t), .originals = semester_object(t), .groups = semester_object(t),
+		.edit = &(struct file_edit){ .moved = semester_array(t) } };
 	const char *key;
 	json_t *about;
 	if (!f.stored || !runs)
@@ -522,10 +577,14 @@ int decisions_store(struct semester *t, json_t *groups, const char *path, struct
 	for (size_t i = 0; i < json_array_size(runs); i++)
 		find_old_history(&f, json_array_get(runs, i));
 	find_history(&f, groups);
+	json_object_foreach(f.stored, key, about)
+		if (json_get(about, "given") && record_has(about, "file", f.id) && !json_get(about, "deleted") &&
+		    find_deleted_rows(&f, key, about, e) != 0)
+			return -1;
 	json_object_foreach(groups, key, about) {
 		const struct group g = group_of(&f, key, about);
 		if (store_group(&g, e) != 0)
 			return -1;
 	}
-	return 0;
+	return disputes_store_moves(t, f.edit, e);
 }

@@ -12,7 +12,8 @@
  *                    decision of formats up to 6
  *     its `entry`    {run, author, time, row, of}: where its rows were first entered, and the points possible then.
  *                    Repeating the rows keeps it. Releases up to 0.12.0 stored neither `row` nor `of`
- *     a file's rows  {lab, item, person, file, given}: what the file said about the item when it was last passed
+ *     a file's rows  {lab, item, person, file, given}: what the file said about the item when it was last passed.
+ *                    It has `deleted` if the file has since been passed without them
  *
  * Formats up to 6 have one fact without a `file` for all of a student's additions and deductions. It replaces the
  * previous fact of that kind. */
@@ -33,6 +34,8 @@ int decisions_store(struct semester *, json_t *groups, const char *path, struct 
  * (semester_update.h). Files are told apart by their ids, and `row` describes the row that is skipped. */
 const char *decisions_file_id(struct arena *, const char *path);
 void decisions_warn_of_skipped(struct semester *, const char *lab, const char *row);
+/* The same for equal documents. */
+const char *row_hash(struct semester *, const json_t *row);
 /* The student's decision about the subject of a row; or NULL. */
 json_t *decision_about(struct semester *, const struct student_lab *, const char *item, const char *reason);
 /* NULL if the decision was withdrawn. */
@@ -71,6 +74,23 @@ bool dispute_is_open(struct semester *, const struct student_lab *, json_t *stat
 int dispute_raise(struct semester *, const char *subject, const json_t *old, const json_t *new, struct err *);
 /* Stores the values of `disputes` as facts of the current run. */
 int disputes_store(const struct ledger *, json_t *disputes, struct err *);
+
+/* Deleting a row cancels nothing, so correcting the name in a row would change both students. Such a row opens a
+ * dispute that has `moved` in place of `state`. This compares a file with what it said when it was last passed. */
+struct file_edit {
+	size_t rows, deleted; /* those that it has, and those that it has lost but that still count */
+	bool repeats;         /* it has an unchanged row */
+	json_t *moved;        /* a dispute for each deleted row that the file now gives to another student */
+};
+
+/* The subject of a row of --times, whose `decision` is the attempt's `given`. No adjustment has this subject. */
+#define GIVEN_TIME " time"
+
+/* `work` has the lab and the person. */
+void dispute_note_move(struct semester *, struct file_edit *, const json_t *work, const char *subject,
+	const json_t *decision);
+/* Stores nothing if the file has new rows under an old name, of which some merely happen to equal deleted ones. */
+int disputes_store_moves(struct semester *, const struct file_edit *, struct err *);
 
 /* --- regrades.c: drops a test from the scores, or gives its full points --- */
 /* A regrade is an adjustment (adjustments.h) whose item is a test, named as in the reports: "raft/storm". Its one row

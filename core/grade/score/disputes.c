@@ -2,7 +2,9 @@
 
 #include <stdio.h>
 
+#include "adjustments.h"
 #include "grade_runs.h"
+#include "identity.h"
 #include "records.h"
 #include "semester_attempts.h"
 
@@ -13,8 +15,7 @@
 /* Hashed, because a reason can name a student. */
 static void add_fingerprint(struct semester *t, json_t *all, const char *subject, json_t *values)
 {
-	struct arena *a = &t->arena;
-	json_object_set_new(all, ledger_hash(a, subject), json_string(ledger_hash(a, ledger_json_text(a, values))));
+	json_object_set_new(all, ledger_hash(&t->arena, subject), json_string(row_hash(t, values)));
 	json_decref(values);
 }
 
@@ -60,9 +61,9 @@ json_t *dispute_state(struct semester *t, const struct student_lab *counts, cons
 
 bool dispute_is_open(struct semester *t, const struct student_lab *s, json_t *state)
 {
-	const json_t *now = fingerprints(t, s, true);
+	json_t *now = fingerprints(t, s, true), *value;
 	const char *subject;
-	json_t *value;
+	add_fingerprint(t, now, GIVEN_TIME, json_pack("[O*]", s->counted ? s->counted->given : NULL));
 	json_object_foreach(state, subject, value)
 		if (json_equal(value, json_get(now, subject)))
 			return true;
@@ -73,8 +74,7 @@ bool dispute_is_open(struct semester *t, const struct student_lab *s, json_t *st
 static bool is_confirmed(struct semester *t, const json_t *state)
 {
 	return json_array_size(semester_own(t, gradebook_select(t->ledger.book, "SELECT 1 FROM facts WHERE kind = '"
-		FACT_CONFIRMED "' AND instr(key, ?1)", SQL_TEXTS(ledger_hash(&t->arena, ledger_json_text(&t->arena, state))),
-		IGNORED_ERROR)));
+		FACT_CONFIRMED "' AND instr(key, ?1)", SQL_TEXTS(row_hash(t, state)), IGNORED_ERROR)));
 }
 
 int dispute_raise(struct semester *t, const char *subject, const json_t *old, const json_t *new, struct err *e)
@@ -107,6 +107,37 @@ int disputes_store(const struct ledger *l, json_t *disputes, struct err *e)
 		char key[sizeof l->run + 16];
 		snprintf(key, sizeof key, "%s %d", l->run, ++n);
 		if (ledger_put_fact(l, FACT_DISPUTE, key, json_incref(fact), e) != 0)
+			return -1;
+	}
+	return 0;
+}
+
+void dispute_note_move(struct semester *t, struct file_edit *edit, const json_t *work, const char *subject,
+	const json_t *decision)
+{
+	bool is_time = strcmp(subject, GIVEN_TIME) == 0;
+	json_t *state = json_object();
+	if (is_time)
+		add_fingerprint(t, state, subject, json_pack("[O]", decision));
+	else
+		add_decision(t, state, subject, decision, true);
+	json_array_append_new(edit->moved, json_pack("{s:O, s:O, s:s, s:o}", "lab", json_get(work, "lab"), "person",
+		json_get(work, "person"), "reason", is_time ? "row in --times" : decision_text(t, decision), "moved", state));
+}
+
+int disputes_store_moves(struct semester *t, const struct file_edit *edit, struct err *e)
+{
+	size_t n = json_array_size(edit->moved);
+	bool is_correction = edit->repeats || (n == edit->deleted && n == edit->rows);
+	json_t *fact;
+	for (size_t i = 0; is_correction && !t->replaying && (fact = json_array_get(edit->moved, i)); i++) {
+		const char *key = semester_printf(t, "%s moved %s", t->ledger.run, row_hash(t, fact));
+		const struct student_lab *s = semester_find_work(t, fact);
+		if (s && adjustment_excuse(s)) /* there is no score to hold */
+			warning_add(t->warnings, "%s: a row has moved to another student, but %s still has it: %s. To cancel it, "
+				"pass the old row with the points \"withdrawn\"", json_text(fact, "lab"),
+				student_id(&(struct student){ .person = json_get(fact, "person") }), json_text(fact, "reason"));
+		else if (ledger_put_fact(&t->ledger, FACT_DISPUTE, key, json_incref(fact), e) != 0)
 			return -1;
 	}
 	return 0;

@@ -145,7 +145,8 @@ static int take_team_row(struct semester *t, struct attempt *first, const json_t
 	return rc;
 }
 
-/* What the times file says about one lab, and what it said when it was last passed. The keys are from time_hash. */
+/* What the times file says about one lab, and what it said when it was last passed. The keys are from time_hash,
+ * for each row's name, and for the work that it describes. */
 struct file {
 	const char *lab;
 	json_t *now, *before;
@@ -154,6 +155,46 @@ struct file {
 static const char *time_hash(struct semester *t, const char *name, const json_t *record)
 {
 	return ledger_hash(&t->arena, semester_printf(t, "%s %s", name, ledger_json_text(&t->arena, record)));
+}
+
+static const char *work_hash(struct semester *t, const struct student *s, size_t lab, const json_t *record)
+{
+	return time_hash(t, attempt_id(s->lab[lab].attempt[0]), record);
+}
+
+/* Whether one version of the file has the time that counts for the student. */
+static bool has_time_of(struct semester *t, const json_t *version, const struct student *s, size_t lab)
+{
+	const struct attempt *a = described_attempt(s, lab);
+	return a && a->given && json_get(version, work_hash(t, s, lab, a->given));
+}
+
+/* The file now gives the student's time to other work of the same download. */
+static bool has_moved(struct semester *t, const struct file *f, const struct student *s, size_t lab)
+{
+	for (const struct student *other = t->student; other < t->student + t->students_n; other++)
+		if (other->lab[lab].attempts_n &&
+		    json_equal(described_attempt(other, lab)->given, described_attempt(s, lab)->given) &&
+		    has_time_of(t, f->now, other, lab) && !has_time_of(t, f->before, other, lab) &&
+		    records_agree(attempt_first_entry(other->lab[lab].attempt[0]), attempt_first_entry(s->lab[lab].attempt[0]),
+		    "run"))
+			return true;
+	return false;
+}
+
+static int hold_moved_times(struct semester *t, const struct file *f, size_t lab, struct err *e)
+{
+	struct file_edit edit = { .moved = semester_array(t) };
+	for (const struct student *s = t->student; lab < t->labs_n && s < t->student + t->students_n; s++) {
+		bool had = has_time_of(t, f->before, s, lab), has = has_time_of(t, f->now, s, lab);
+		edit.rows += has;
+		edit.deleted += had && !has;
+		edit.repeats |= had && has;
+		if (had && !has && has_moved(t, f, s, lab))
+			dispute_note_move(t, &edit, semester_own(t, json_pack("{s:s, s:O}", "lab", f->lab, "person", s->person)),
+				GIVEN_TIME, described_attempt(s, lab)->given);
+	}
+	return disputes_store_moves(t, &edit, e);
 }
 
 /* Notes the row, and returns whether it would take back a correction. `current` is the time that counts, or NULL. */
@@ -184,6 +225,8 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 			lateness_check_name(t, lab, found, name,
 				semester_printf(t, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
 		const json_t *kept = json_get(waiting, name) ? semester_own(t, record_of(json_get(waiting, name))) : NULL;
+		if (f && a)
+			keys_add(f->now, work_hash(t, s, lab, semester_own(t, record_of(row))));
 		if (f && is_superseded(t, f, row, a ? a->given : kept))
 			decisions_warn_of_skipped(t, f->lab, semester_printf(t, "time of %s in --times", name));
 		else if (a && is_outdated(t, s, a, row, are_new))
@@ -224,6 +267,7 @@ static int store_for(struct semester *t, const char *name, const json_t *times, 
 	if ((named && take_rubric_days(t, lab, e) != 0) || take_rows(t, lab, earlier, NULL, waiting, e) != 0 ||
 	    (named && take_rows(t, lab, rows_for(t, times, ""), &f, waiting, e) != 0) ||
 	    take_rows(t, lab, rows_for(t, times, name), &f, waiting, e) != 0 ||
+	    (f.before && hold_moved_times(t, &f, lab, e) != 0) ||
 	    (file && json_object_size(f.now) && ledger_put_fact(&t->ledger, "times", key, json_incref(f.now), e) != 0))
 		return -1;
 	return before || json_object_size(waiting) ? ledger_put_fact(&t->ledger,

@@ -55,9 +55,14 @@ const struct attempt *attempt_latest(const struct student_lab *s)
 	return last;
 }
 
+json_t *attempt_first_entry(const struct attempt *a)
+{
+	return json_array_get(a->entries, 0);
+}
+
 const char *attempt_id(const struct attempt *a)
 {
-	return json_text(json_array_get(a->entries, 0), "id");
+	return json_text(attempt_first_entry(a), "id");
 }
 
 int attempt_number(const struct student_lab *s, const struct attempt *a)

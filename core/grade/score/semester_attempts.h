@@ -12,6 +12,8 @@ bool attempt_is_later(const struct attempt *, const struct attempt *than);
 const struct attempt *attempt_latest(const struct student_lab *);
 /* Stays the same after a regrade or a merge. */
 const char *attempt_id(const struct attempt *);
+/* The ledger entry of its first grading. */
+json_t *attempt_first_entry(const struct attempt *);
 /* From 1, among the student's attempts that have results; 0 for any other. */
 int attempt_number(const struct student_lab *, const struct attempt *);
 /* A repository also changes with a README or another lab. So unless a platform dates the counted attempt, this is the

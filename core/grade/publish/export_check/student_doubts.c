@@ -110,7 +110,7 @@ static void starters(struct student_case *c)
 		return;
 	for (size_t i = 0; (entry = json_array_get(c->term->entries, i)); i++)
 		if (records_agree(entry, a->entry, "lab") &&
-		    records_agree(entry, json_array_get(a->entries, 0), "run")) {
+		    records_agree(entry, attempt_first_entry(a), "run")) {
 			all++;
 			unchanged += is_starter(entry);
 		}
@@ -203,17 +203,32 @@ static void rewordings(struct student_case *c)
 	decisions_each_rewording(c->term, c->in, note_rewording, c);
 }
 
-static void disputes(struct student_case *c)
+/* `field` has the state of the disputes of one kind. */
+static void note_disputes(struct student_case *c, const char *field)
 {
 	const char *key;
 	json_t *dispute;
 	json_object_foreach(c->disputes, key, dispute) {
-		json_t *state = json_get(dispute, "state");
-		if (record_has(dispute, "lab", c->term->lab[c->lab].name) &&
-		    semester_find_work(c->term, dispute) == c->in && dispute_is_open(c->term, c->in, state))
+		json_t *state = json_get(dispute, field);
+		if (!state || !record_has(dispute, "lab", c->term->lab[c->lab].name) ||
+		    semester_find_work(c->term, dispute) != c->in || !dispute_is_open(c->term, c->in, state))
+			continue;
+		if (json_get(dispute, "moved"))
+			note(c, row_hash(c->term, state), json_text(dispute, "reason"));
+		else
 			note_facts(c, ledger_json_text(&c->term->arena, state),
 				format(c, "otherwise %s", json_text(dispute, "reason")));
 	}
+}
+
+static void disputes(struct student_case *c)
+{
+	note_disputes(c, "state");
+}
+
+static void moved_rows(struct student_case *c)
+{
+	note_disputes(c, "moved");
 }
 
 /* The decision that sets the whole score; or NULL. It settles what was known when it was entered, and nothing later. */
@@ -245,7 +260,7 @@ static void work_after_score(struct student_case *c)
 	while (a->lab != c->lab || strcmp(a->who, c->in->attempt[0]->who) != 0)
 		a++;
 	a = c->in->counted ? attempt_first_as_good(c->in) : a;
-	if (entry_follows(json_array_get(a->entries, 0), set_score(c)))
+	if (entry_follows(attempt_first_entry(a), set_score(c)))
 		note_after_score(c, attempt_id(a), "new work");
 }
 
@@ -292,6 +307,9 @@ const struct student_rule student_rules[] = {
 	{ rewordings, "an adjustment has a new reason, and could be a correction or a second adjustment",
 	  { "If it replaces the old one, pass a row with the old reason and the points \"withdrawn\"", ADJUST,
 	  "To count both", .code = "new-reason" }, false },
+	{ moved_rows, "a row has moved to another student, but deleting the old row has not cancelled it",
+	  { "If it was a mistake, pass the old row with the points \"withdrawn\", or with 0 days in --times", ADJUST,
+	  "To count it for both students", .code = "new-reason" }, false },
 	{ disputes, "two files or merged folders disagree, and the later entry counts for now",
 	  { "Enter the right points in a new file, or the right time with --times", ADJUST,
 	  "If the later entry is right", .code = MERGE_CONFLICT }, false },
