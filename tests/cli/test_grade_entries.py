@@ -119,6 +119,21 @@ class MovedRows(EntryTest):
         self.assertEqual(self.scores()[:2], ["10", "0"])
 
 
+class Reasons(EntryTest):
+    def test_another_spelling_is_the_same_reason(self):
+        self.adjust("first.csv", "a,,-2,banned library")
+        self.assertEqual(codes(self.adjust("second.csv", "a,,-3,Banned  library.", status=3)), {"merge-conflict"})
+        self.dlab(*ONE, "--confirm", "merge-conflict")
+        self.assertIn("an earlier row", self.adjust("third.csv", "a,,-1,style", "a,,-2,Style.", status=2))
+        self.assertEqual(self.term("one")["a"], "7")
+
+    def test_another_spelling_in_another_copy(self):
+        shutil.copytree(self.folder / "grades", self.folder / "copy")
+        self.adjust("ours.csv", "a,,-2,banned library")
+        self.adjust("theirs.csv", "a,,-3,Banned library.", out="copy")
+        self.assertEqual(codes(self.dlab("--merge", "copy", *ONE, status=3)), {"new-reason"})
+
+
 class SetScores(EntryTest):
     def test_a_later_entry(self):
         self.adjust("first.csv", "a,,-1,style", "a,score,8,regrade", "b,score,4,oral")

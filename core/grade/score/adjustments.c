@@ -177,12 +177,13 @@ static const char *numbered_attempt(const struct student_lab *s, int64_t number)
 }
 
 /* Only adjustments add up, and only with different reasons: a row that was pasted twice must not count twice. */
-static bool conflicts(const json_t *fact, const json_t *row)
+static bool conflicts(struct semester *t, const json_t *fact, const json_t *row)
 {
-	const json_t *rows = json_get(fact, "rows");
+	const json_t *other;
 	bool conflict = !item_is_additive(json_text(row, "item"));
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		conflict |= records_agree(json_array_get(rows, i), row, "reason");
+	for (size_t i = 0; (other = record_element(fact, "rows", i)); i++)
+		conflict |= records_agree(other, row, "reason") || (json_get(other, "points") && json_get(row, "points") &&
+			same_reason(t, json_text(other, "reason"), json_text(row, "reason")));
 	return fact && conflict;
 }
 
@@ -215,7 +216,7 @@ static int add_to_fact(struct semester *t, size_t lab, const struct student *s, 
 	const char *attempt = s ? numbered_attempt(&s->lab[lab], json_get_int(row, "attempt", 0)) : NULL;
 	if (json_get(row, "attempt") && !attempt)
 		return err_set(e, "%s has no such attempt; --history lists them", label);
-	if (conflicts(json_get(facts, key), row))
+	if (conflicts(t, json_get(facts, key), row))
 		return err_set(e, "an earlier row already has this %s for %s; remove one of them", item, label);
 	if (!json_get(facts, key))
 		json_object_set_new_nocheck(facts, key, json_pack("{s:s, s:s, s:O*, s:o*, s:[]}", "lab", t->lab[lab].name,

@@ -21,6 +21,19 @@ bool item_is_additive(const char *item)
 	return strcmp(item, ADDITIVE) == 0;
 }
 
+static const char *without_final_punctuation(struct semester *t, const char *text)
+{
+	size_t n = strlen(text);
+	while (n && strchr(" .,;:!", text[n - 1]))
+		n--;
+	return semester_printf(t, "%.*s", (int)n, text);
+}
+
+bool same_reason(struct semester *t, const char *a, const char *b)
+{
+	return same_title(without_final_punctuation(t, a), without_final_punctuation(t, b));
+}
+
 static const char *subject_of(struct semester *t, const char *item, const char *reason)
 {
 	return item_is_additive(item) ? semester_printf(t, ADDITIVE " %s", reason) : item;
@@ -208,7 +221,8 @@ static bool could_be_same(struct semester *t, const json_t *old, const json_t *n
 {
 	const json_t *original;
 	bool is_related = rewords(new, json_text(old, "subject")) || (json_get(old, "file") && json_get(new, "file") &&
-		looks_same(decision_row(new), decision_row(old)));
+		(looks_same(decision_row(new), decision_row(old)) ||
+		same_reason(t, json_text(old, "subject"), json_text(new, "subject"))));
 	for (size_t i = 0; (original = record_element(old, "rewords", i)); i++)
 		is_related |= rewords(new, json_text(original, "reason"));
 	return is_related && !was_beside(t, old, new) && !was_beside(t, new, old);
@@ -355,11 +369,10 @@ static void add_relations(const struct group *g, const json_t *row, const json_t
 }
 
 /* A mark needs no reason, and then the item alone names it. */
-static bool withdraws(const char *reason, const json_t *row)
+static bool withdraws(struct semester *t, const char *reason, const json_t *row)
 {
 	const char *own = json_text(row, "reason");
-	return row && (strcmp(own, reason) == 0 || same_title(own, reason) || strcmp(own, NO_REASON) == 0 ||
-		strcmp(reason, NO_REASON) == 0);
+	return row && (same_reason(t, own, reason) || strcmp(own, NO_REASON) == 0 || strcmp(reason, NO_REASON) == 0);
 }
 
 /* The file is refused if it may mean another row. Otherwise it is probably being passed to a new gradebook. */
@@ -399,7 +412,7 @@ static int store_row(const struct group *g, json_t *row, struct err *e)
 	bool is_withdrawal = json_get(row, "withdrawn"), is_repeat = is_repeated(g, row);
 	json_t *rows = semester_own(t, json_pack("[O*]", is_withdrawal ? NULL : row));
 	bool is_known = json_equal(rows, json_get(current, "rows")), is_zero = json_number_value(points) == 0;
-	if (is_withdrawal && !is_known && !withdraws(reason, counting))
+	if (is_withdrawal && !is_known && !withdraws(t, reason, counting))
 		return refuse_withdrawal(g, reason, is_repeat, e);
 	if (is_repeat && !is_known) {
 		decisions_warn_of_skipped(t, g->lab, semester_printf(t, "%s of %s (%s) in %s", g->item, g->label, reason,
@@ -447,7 +460,8 @@ static int store_group(const struct group *g, struct err *e)
 	return ledger_put_fact(&t->ledger, FACT_DECISION, key, fact, e);
 }
 
-/* Another editor may have changed a reason's quotes, capitals or encoding of accents. */
+/* Another editor may have changed a reason's quotes, capitals or encoding of accents, and another
+ * person may add a full stop. */
 static void adopt_known_spelling(const struct group *g, json_t *row)
 {
 	const char *key;
@@ -456,7 +470,8 @@ static void adopt_known_spelling(const struct group *g, json_t *row)
 		return;
 	json_object_foreach(g->in->decisions, key, decision) {
 		const char *known = json_get_string(decision, "subject", NULL);
-		if (known && same_title(known, json_text(row, "reason")) && !find_reason(json_get(g->about, "rows"), known)) {
+		if (known && same_reason(g->file->term, known, json_text(row, "reason")) &&
+		    !find_reason(json_get(g->about, "rows"), known)) {
 			person_set(row, "reason", known);
 			return;
 		}

@@ -27,6 +27,8 @@
 
 /* Whether rows of this item add up. */
 bool item_is_additive(const char *item);
+/* Ignores case, spaces, accents and final punctuation. */
+bool same_reason(struct semester *, const char *a, const char *b);
 /* Stores a file's rows. `groups` maps the key of a lab, item and student to {lab, item, person, rows, entry}, and has
  * no person for everyone. Each row is as in adjustments.h, or {reason, withdrawn}. */
 int decisions_store(struct semester *, json_t *groups, const char *path, struct err *);
