@@ -230,6 +230,13 @@ class Teams(TermTest):
         self.assertEqual([row["student"] for row in self.rows("missing.csv")], ["d", "e", "f"])
         self.assertIn("yes or no", self.declare("pairs", status=2))
 
+    def test_later_groups_leave_solo_work_alone(self):
+        self.put({**course(""), "solo.csv": "Username\na\nb\n", **roster(a="x", b="x"),
+                  "class": {"a": GOOD, "b": BROKEN}})
+        self.dlab("class", *ONE, "--roster", "solo.csv")
+        self.dlab(*ONE, "--roster", "roster.csv")
+        self.assertEqual(self.term("one"), {"a": "10", "b": "0"})
+
     def test_marks_wait_for_a_partners_work(self):
         self.put({**course("", one="manual: report 5"), **roster(a="x", b="x"), "class/a": GOOD,
                   "marks.csv": "student,report\nx,4\n"})

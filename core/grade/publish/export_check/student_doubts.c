@@ -171,12 +171,19 @@ static const struct student_lab *next_groupmate(const struct student_case *c, in
 	return NULL;
 }
 
-/* Work that already has several owners leaves nothing open. Marks without work may lack a partner's points. */
+/* The groups came later, so they are probably those of another assignment. */
+static bool was_graded_alone(const struct student_lab *s)
+{
+	return s->attempts_n && !json_get(json_array_get(s->attempt[0]->people, 0), "group");
+}
+
+/* Work that already has its owners leaves nothing open. Marks without work may lack a partner's points. */
 static void undeclared_teams(struct student_case *c)
 {
 	const struct student_lab *other;
 	for (size_t i = 0; (other = next_groupmate(c, TEAMS_UNDECLARED, &i));)
-		if (c->in->counted ? c->in->counted->members_n == 1 : other->attempts_n > 0)
+		if ((c->in->counted ? c->in->counted->members_n == 1 : other->attempts_n > 0) &&
+		    !(was_graded_alone(c->in) && was_graded_alone(other)))
 			note(c, "", NULL);
 }
 
