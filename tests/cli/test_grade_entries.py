@@ -218,6 +218,15 @@ class Teams(TermTest):
         self.put(course(f"teams: {teams}\n"))
         return self.dlab(*ONE, status=status)
 
+    def test_a_score_that_becomes_held_is_a_change(self):
+        self.put({**course("", one="teams: no"), **roster(a="x", b="x"), "class/a": GOOD})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.put(course(""))
+        self.assertIn("from 10 to 10 (held): held back (unknown-group)", self.dlab(*ONE, "--dry-run", status=3))
+        self.dlab(*ONE, status=3)
+        self.assertIn("No score changed", self.dlab(*ONE, status=3))
+        self.assertEqual([row["to"] for row in self.rows("changes.csv")], ["10", "10 (held)"])
+
     def test_one_pair_decides_nothing_for_the_others(self):
         self.put({**course(""), **roster(a="x", b="x", c="y", d="y", e="z", f="z", g=""),
                   "class": {name: own_work(name) for name in "abcg"}})

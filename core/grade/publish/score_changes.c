@@ -46,6 +46,8 @@ static json_t *basis_of(struct semester *t, const struct student_lab *s)
 		person_set(basis, "possible", number_text(t, s->counted->possible));
 		person_set(basis, "late", json_text(s->late, "summary"));
 	}
+	if (s->hold_codes)
+		person_set(basis, "held", s->hold_codes);
 	json_object_foreach(s->adjustments, item, rows)
 		person_set(json_get(basis, "items"), item, adjustment_text(t, item, rows));
 	return basis;
@@ -256,6 +258,9 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 		struct buf reason = BUF_EMPTY;
 		if (strcmp(old, new) == 0 && !(strict && decisions_differ(t, &s->lab[lab], before))) {
 			warn_of_idle_entries(t, s, lab);
+			if (s->lab[lab].hold_codes && !json_get(json_get(before, "basis"), "held"))
+				add_change(changes, semester_student_label(t, s), s->person, t->lab[lab].name, old, new,
+					semester_printf(t, "held back (%s)", s->lab[lab].hold_codes));
 			continue;
 		}
 		if (only_points && !*old && s->lab[lab].problem && !(s->lab[lab].ungraded && s->lab[lab].ungraded->current))

@@ -9,7 +9,7 @@
 
 /* An array of {student, person, lab, old, new, reason}, which the term owns. A score is a string: points,
  * "not graded", or empty for missing work. The first results of a lab have "first", which is false if the work is not
- * graded. NULL and an error. */
+ * graded. A score that becomes held is a change too. NULL and an error. */
 json_t *score_changes_find(struct semester *, struct err *);
 /* Also those in which lateness or adjustments differ, but the score does not. */
 json_t *score_changes_find_all(struct semester *, struct err *);

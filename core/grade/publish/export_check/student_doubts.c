@@ -84,7 +84,7 @@ static void other_build(struct student_case *c)
 	if (!key)
 		return;
 	const char *build = build_of(c->in->counted);
-	c->problem = format(c, "different builds may give the same code different scores. The rest of the class was graded "
+	c->problem = format(c, "different builds may give the same code different scores. Other work was graded "
 		"by %s, but these by %s", c->build, !c->problem || strstr(c->problem, build) ? build : "other builds");
 	note_key(c, key, NULL);
 }
@@ -300,9 +300,9 @@ static void above_maximum(struct student_case *c)
 #define GRADE_AGAIN "Set the scores with --adjust, or pass the download again", "DOWNLOAD"
 
 const struct student_rule student_rules[] = {
-	{ other_build, "a different build of dlab graded the rest of the class",
-	  { "To regrade them, pass their download again", "DOWNLOAD", "To keep their scores",
-	  .code = "other-build" }, false },
+	{ other_build, "a different build of dlab graded other work",
+	  { "Their results were reused. To test them with this build, grade their download a second time", "DOWNLOAD",
+	  "To keep their scores", .code = "other-build" }, false },
 	{ starters, "most submissions in the download are the unchanged starter",
 	  { .confirm = "To keep their scores", .code = "starters" }, false },
 	{ undeclared_teams, "the roster has groups, but the course does not say whether they are teams",
