@@ -271,7 +271,7 @@ class SharedTerm:
         for (user, item, reason), points in rows.items():
             cell, repeats = self.cells[a.name, user], any(((user, item, reason), points) in known for known in earlier)
             has_changed = cell != before[a.name, user] or (cell == "excused" and self.earned(a, user) != earned[user])
-            is_idle = cell in ("0", "excused") and item == "" and points <= 0 and "changes no score now" in self.said
+            is_idle = cell in ("0", "excused") and item == "" and points <= 0 and "change this score" in self.said
             self.require("rows", has_changed or cell == "held" or repeats or is_idle,
                          f"the row {user},{item},{points} left the score at {cell}")
 

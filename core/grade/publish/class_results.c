@@ -57,23 +57,13 @@ static int add_lab_grades(struct semester *t, const struct student_result *row, 
 	return n < 0 ? -1 : 0;
 }
 
-/* The lab whose name follows `name` in the alphabet; labs_n after the last one. */
-static size_t lab_after(const struct semester *t, const char *name)
-{
-	size_t next = t->labs_n;
-	for (size_t i = 0; i < t->labs_n; i++)
-		if (strcmp(t->lab[i].name, name) > 0 && (next == t->labs_n || strcmp(t->lab[i].name, t->lab[next].name) < 0))
-			next = i;
-	return next;
-}
-
 int student_grades(const struct class_results *r, const struct student_result *row, struct arena *a, struct grade **g,
 	struct err *e)
 {
 	struct semester *t = r->term;
 	struct buf grades = BUF_EMPTY;
 	int rc = 0;
-	for (size_t lab = lab_after(t, ""); lab < t->labs_n && rc == 0; lab = lab_after(t, t->lab[lab].name))
+	for (size_t lab = 0; lab < t->labs_n && rc == 0; lab++)
 		rc = add_lab_grades(t, row, lab, a, &grades, e);
 	int n = (int)(grades.n / sizeof **g);
 	*g = memcpy(arena_alloc(a, grades.n + sizeof **g), buf_cstr(&grades), grades.n);
@@ -273,12 +263,12 @@ int class_results_read(struct class_results *r, struct semester *t, bool is_tota
 	*r = (struct class_results){ .term = t, .is_total = is_total };
 	arena_init(&r->arena);
 	class_rows_find(r);
-	for (struct student_result *row = r->student; row < r->student + r->n && rc == 0; row++) {
+	for (struct student_result *row = r->student; row < r->student + r->n; row++)
 		find_problems(r, row);
-		rc = e && !*row->problem ? read_verdicts(r, row, e) : 0;
-	}
 	for (size_t lab = 0; lab < t->labs_n; lab++)
 		fill_column(r, lab);
+	for (struct student_result *row = r->student; row < r->student + r->n && rc == 0; row++)
+		rc = e && !*row->problem ? read_verdicts(r, row, e) : 0;
 	for (size_t i = 0; is_total && i < r->n; i++)
 		if (!*r->student[i].problem)
 			scale_total(r, &r->student[i]);

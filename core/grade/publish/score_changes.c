@@ -240,8 +240,8 @@ static void warn_of_idle_entries(struct semester *t, const struct student *stude
 		const json_t *row = decision_row(decision);
 		bool sets_points = s->scored && json_get(row, "points") && !json_get(decision, "subject");
 		if (row && decision_is_new(t, decision) && !s->hold_codes && !sets_points && !json_get(row, "everyone"))
-			warning_add(t->warnings, "%s: the %s of %s is stored, but changes no score now", t->lab[lab].name,
-				decision_text(t, decision), semester_student_label(t, student));
+			warning_add(t->warnings, "%s: the %s of %s is stored, but does not change this score now",
+				t->lab[lab].name, decision_text(t, decision), semester_student_label(t, student));
 	}
 }
 

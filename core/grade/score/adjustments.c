@@ -457,8 +457,9 @@ const char *adjustment_text(struct semester *t, const char *item, const json_t *
 	struct buf b = BUF_EMPTY;
 	const json_t *row;
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
-		buf_printf(&b, "%s%s", i ? ", " : "", word_in(item, "attempt") ? "choice of attempt" : item);
-		if (json_get(row, "points"))
+		const char *name = word_in(item, "attempt") ? "choice of attempt" : item;
+		buf_printf(&b, "%s%s", i ? ", " : "", is_missing_zero(row) ? "a zero" : name);
+		if (json_get(row, "points") && !is_missing_zero(row))
 			buf_printf(&b, word_in(item, "adjustment") ? " %+.9g" : " %.9g", points_of(row));
 		if (item_is_test(item)) {
 			buf_char(&b, ' ');
