@@ -178,6 +178,37 @@ class SetScores(EntryTest):
         self.adjust("first.csv", "a,score,16,regrade")
 
 
+class RenamedWork(TermTest):
+    options = ()
+
+    def rename(self, old):
+        self.use_past_due_dates()
+        self.put({**course(), "roster.csv": "Username\na\nb\nc\n", "class": {old: own_work("b"), "c": BROKEN}})
+        self.dlab("class", *ONE, "--roster", "roster.csv", "--confirm", "unknown-time")
+        (self.folder / "class" / old).rename(self.folder / "class/b")
+        self.assertEqual(codes(self.dlab("class", *ONE, status=3)), {"other-submitter"})
+        self.assertEqual([self.term("one")[name] for name in (old, "b")], ["held", "10"])
+        self.assertNotIn("identical files", self.output("index.html"))
+
+    def test_the_name_of_another_student(self):
+        self.rename("a")
+        self.put({"zero.csv": "student,item,points,reason\na,score,0,no work\n"})
+        self.dlab(*ONE, "--adjust", "zero.csv")
+        self.assertEqual(self.term("one"), {"a": "0", "b": "10", "c": "0"})
+
+    def test_a_misspelled_name(self):
+        self.rename("bb")
+        self.dlab(*ONE, "--join", "bb,b")
+        self.assertEqual(self.term("one"), {"a": "missing", "b": "10", "c": "0"})
+
+    def test_a_copy_is_still_flagged(self):
+        self.put({**course(""), "class/a": own_work("a")})
+        self.dlab("class", *ONE)
+        self.put({"class/b": own_work("a")})
+        self.dlab("class", *ONE)
+        self.assertIn("identical files", self.output("index.html"))
+
+
 class Marks(EntryTest):
     lines = "manual: report 5\nmanual: talk 5"
 

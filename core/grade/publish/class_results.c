@@ -299,7 +299,7 @@ static json_t *shown_entries(struct class_results *r, size_t lab)
 	json_t *entries = semester_object(r->term);
 	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
 		const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);
-		if (!a)
+		if (!a || a->new_name)
 			continue;
 		json_t *authors = json_object();
 		const struct student *author;

@@ -318,6 +318,32 @@ static void give_to_members(struct semester *t, struct attempt *a)
 	}
 }
 
+/* A shard's run has entries for the whole download too. */
+static bool download_had(struct semester *t, const json_t *entry, const char *who)
+{
+	return json_array_size(semester_own(t, gradebook_select(t->ledger.book, "SELECT 1 FROM ledger WHERE who = ?1 AND "
+		"lab = ?2 AND run = ?3", SQL_TEXTS(who, json_text(entry, "lab"), json_text(entry, "run")), IGNORED_ERROR)));
+}
+
+/* A name has left a download of plain folders, and its files have appeared there under another name. */
+static void find_renamed_work(struct semester *t)
+{
+	json_t *by_code = semester_object(t);
+	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+		if (a->dropped || a->time || json_get(a->identity, "canvas") || !code_hash(a))
+			continue;
+		const char *key = semester_printf(t, "%zu %llx", a->lab, (unsigned long long)code_hash(a));
+		const json_t *first = attempt_first_entry(a);
+		struct attempt *old = &t->attempt[json_get_int(by_code, key, a - t->attempt)];
+		if (json_get_int(old->entry, "position", 0) < json_get_int(first, "position", 0) &&
+		    records_agree(old->entry, first, "source") && !download_had(t, first, old->who)) {
+			old->new_name = a;
+			a->old_name = old;
+		}
+		json_object_set_new(by_code, key, json_integer(a - t->attempt));
+	}
+}
+
 void semester_attempts_find(struct semester *t)
 {
 	json_t *related = json_object(), *entry;
@@ -332,6 +358,7 @@ void semester_attempts_find(struct semester *t)
 	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
 		if (!a->dropped)
 			give_to_members(t, a);
+	find_renamed_work(t);
 	semester_teams_find(t);
 	for (struct student *s = t->student; s < t->student + t->students_n; s++)
 		for (size_t lab = 0; lab < t->labs_n; lab++)

@@ -132,6 +132,16 @@ static void two_submissions(struct student_case *c)
 		note_key(c, "", format(c, "\"%s\" and \"%s\"", rival->who, c->in->counted->who));
 }
 
+static void renamed_work(struct student_case *c)
+{
+	const struct attempt *a = tested_attempt(c->in), *renamed = a ? a->new_name : NULL;
+	for (size_t i = 0; renamed && i < c->in->attempts_n; i++)
+		if (c->in->attempt[i] == renamed)
+			return;
+	if (renamed)
+		note(c, attempt_id(a), format(c, "now \"%s\"", renamed->who));
+}
+
 /* Work with a problem has a counted attempt only if its results are stale. */
 static void stale_results(struct student_case *c)
 {
@@ -311,6 +321,9 @@ const struct student_rule student_rules[] = {
 	{ split_team, "the members of a team have handed in different work, which earns different scores",
 	  { "Name the work that counts after the team, and grade it", "SUBMISSION", KEEP,
 	  .code = "other-submitter" }, false },
+	{ renamed_work, "a name has left the download, and its files are now under another name",
+	  { "If the old name is another student's, grade their own work, or set their `score` with --adjust. If it was "
+	  "misspelled", "--join OLD,NEW", "If both students handed in these files", .code = "other-submitter" }, false },
 	{ rewordings, "an adjustment has a new reason, and could be a correction or a second adjustment",
 	  { "If it replaces the old one, pass a row with the old reason and the points \"withdrawn\"", ADJUST,
 	  "To count both", .code = "new-reason" }, false },
