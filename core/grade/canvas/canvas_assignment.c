@@ -50,8 +50,9 @@ static int get_list(struct canvas *c, const char *url, json_t *items, struct err
 			return canvas_is_refusal(c) && !pages ? CANVAS_REFUSED : -1;
 		}
 	}
-	for (size_t i = 0; i < json_array_size(items); i++)
-		if (canvas_fields_check(json_array_get(items, i), e) != 0)
+	json_t *item;
+	list_foreach(items, item)
+		if (canvas_fields_check(item, e) != 0)
 			return -1;
 	return 0;
 }
@@ -74,7 +75,7 @@ static void index_files(struct canvas_assignment *a, json_t *submission)
 {
 	const json_t *attempt, *file;
 	for (size_t i = 0; (attempt = attempt_at(submission, i)); i++)
-		for (size_t k = 0; (file = record_element(attempt, "attachments", k)); k++) {
+		list_foreach(json_get(attempt, "attachments"), file) {
 			const char *id = id_text(a, file, "id");
 			if (!json_get(a->by_file, id))
 				json_object_set_new(a->by_file, id, json_array());
@@ -120,8 +121,9 @@ static int read_submissions(struct canvas_assignment *a, struct err *e)
 	struct canvas *c = &a->canvas;
 	json_t *list = json_array();
 	int rc = get_list(c, arena_printf(&c->arena, "%s/submissions?%s&per_page=100", c->url, DETAILS), list, e);
-	for (size_t i = 0; i < json_array_size(list); i++)
-		add_submission(a, json_array_get(list, i));
+	json_t *listed;
+	list_foreach(list, listed)
+		add_submission(a, listed);
 	json_decref(list);
 	return rc;
 }
@@ -215,7 +217,7 @@ static const json_t *first_attempt_with(struct canvas_assignment *a, const json_
 {
 	const json_t *first = NULL, *attempt, *file;
 	for (size_t i = 0; (attempt = attempt_at(submission, i)); i++)
-		for (size_t k = 0; (file = record_element(attempt, "attachments", k)); k++)
+		list_foreach(json_get(attempt, "attachments"), file)
 			if (strcmp(id_text(a, file, "id"), id) == 0 && (!first || compare_times(attempt, first) < 0))
 				first = attempt;
 	return first;
@@ -238,7 +240,7 @@ const json_t *canvas_attempt_with(struct canvas_assignment *a, const json_t *sub
 static const char *with_uploads_of(struct canvas_assignment *a, const char *ids, const json_t *attempt)
 {
 	const json_t *file;
-	for (size_t i = 0; (file = record_element(attempt, "attachments", i)); i++)
+	list_foreach(json_get(attempt, "attachments"), file)
 		if (!word_in(id_text(a, file, "id"), ids))
 			ids = arena_printf(&a->canvas.arena, "%s%s%s", ids, *ids ? " " : "", id_text(a, file, "id"));
 	return ids;
@@ -255,7 +257,7 @@ const char *canvas_uploads(struct canvas_assignment *a, const json_t *submission
 static void add_attempt(struct canvas_assignment *a, json_t *attempts, const json_t *attempt)
 {
 	json_t *uploads = json_array(), *file;
-	for (size_t i = 0; (file = record_element(attempt, "attachments", i)); i++)
+	list_foreach(json_get(attempt, "attachments"), file)
 		json_array_append_new(uploads, json_string(id_text(a, file, "id")));
 	if (json_array_size(uploads))
 		json_array_append_new(attempts,
@@ -308,8 +310,8 @@ static int read_groups(struct canvas_assignment *a, struct err *e)
 		note_unread(a, "the members of the groups");
 	else if (json_array_size(list))
 		a->groups = json_object();
-	for (size_t i = 0; (group = json_array_get(list, i)); i++)
-		for (size_t k = 0; (member = record_element(group, "users", k)); k++)
+	list_foreach(list, group)
+		list_foreach(json_get(group, "users"), member)
 			if (canvas_id(group, "group_category_id") == canvas_id(a->settings, "group_category_id"))
 				json_object_set(a->groups, id_text(a, member, "id"), group);
 	json_decref(list);
@@ -354,8 +356,9 @@ static bool sees_all_sections(struct canvas *c)
 	json_t *own = json_array();
 	get_list(c, course_url(c, "enrollments?user_id=self"), own, IGNORED_ERROR);
 	bool sees_all = !json_array_size(own) && (c->status == HTTP_OK || c->status == HTTP_NOT_FOUND);
-	for (size_t i = 0; i < json_array_size(own); i++)
-		sees_all |= json_is_false(json_get(json_array_get(own, i), "limit_privileges_to_course_section"));
+	json_t *listed;
+	list_foreach(own, listed)
+		sees_all |= json_is_false(json_get(listed, "limit_privileges_to_course_section"));
 	json_decref(own);
 	return sees_all;
 }

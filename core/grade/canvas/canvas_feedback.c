@@ -94,7 +94,7 @@ static bool read_comments(struct delivery *d)
 static bool post_comment(struct delivery *d)
 {
 	struct canvas *c = d->canvas;
-	long long attempt = d->page->attempt ? d->page->attempt : json_get_int(d->submission, "attempt", 0);
+	long long attempt = d->page->attempt ? d->page->attempt : record_int(d->submission, "attempt");
 	const char *form = arena_printf(&c->arena, "comment[text_comment]=%s&comment[file_ids][]=%lld%s%s",
 		canvas_escape(c, latest_page(d->assignment, d->submission) ? COMMENT REPLACES : COMMENT), (long long)d->file,
 		attempt ? arena_printf(&c->arena, "&comment[attempt]=%lld", attempt) : "",

@@ -10,7 +10,7 @@ enum { MESSAGE_BYTES = 300 };
 int64_t canvas_id(const json_t *object, const char *key)
 {
 	int64_t id = 0;
-	return slice_int(slice_of(json_text(object, key)), &id) ? id : json_get_int(object, key, 0);
+	return slice_int(slice_of(json_text(object, key)), &id) ? id : record_int(object, key);
 }
 
 static void add_submission(json_t *submissions, json_t *value)
@@ -24,8 +24,9 @@ json_t *canvas_reply_read(struct slice body)
 	json_t *reply = json_read(body, IGNORED_ERROR), *submissions = json_array();
 	const json_t *group = json_get(reply, "all_submissions");
 	add_submission(submissions, reply);
-	for (size_t i = 0; i < json_array_size(group); i++)
-		add_submission(submissions, json_array_get(group, i));
+	json_t *member;
+	list_foreach(group, member)
+		add_submission(submissions, member);
 	json_decref(reply);
 	return submissions;
 }
@@ -40,9 +41,10 @@ static bool belongs_to(const json_t *submission, const char *field, const char *
 
 const json_t *canvas_reply_find(const json_t *submissions, const char *field, const char *id)
 {
-	for (size_t i = 0; i < json_array_size(submissions); i++)
-		if (!field || belongs_to(json_array_get(submissions, i), field, id))
-			return json_array_get(submissions, i);
+	json_t *submission;
+	list_foreach(submissions, submission)
+		if (!field || belongs_to(submission, field, id))
+			return submission;
 	return NULL;
 }
 
@@ -73,8 +75,9 @@ static void add_messages(struct buf *text, json_t *value)
 		value = json_get(value, "message");
 	if (json_is_string(value))
 		buf_printf(text, "%s%s", text->n ? "; " : "", json_string_value(value));
-	for (size_t i = 0; i < json_array_size(value); i++)
-		add_messages(text, json_array_get(value, i));
+	json_t *element;
+	list_foreach(value, element)
+		add_messages(text, element);
 	for (void *i = json_object_iter(value); i; i = json_object_iter_next(value, i))
 		add_messages(text, json_object_iter_value(i));
 }

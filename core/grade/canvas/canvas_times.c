@@ -73,7 +73,7 @@ json_t *canvas_times_of(struct canvas_assignment *a, const json_t *identity, con
 	const json_t *authors = canvas_authors(a, identity), *submission;
 	int64_t least_s = INT64_MAX;
 	add_extension(a, times, own);
-	for (size_t i = 0; (submission = json_array_get(authors, i)); i++) {
+	list_foreach(authors, submission) {
 		const json_t *attempt = canvas_attempt_with(a, submission, identity);
 		if (!minute_of(attempt, "submitted_at"))
 			continue;
@@ -86,9 +86,9 @@ json_t *canvas_times_of(struct canvas_assignment *a, const json_t *identity, con
 	if (least_s == INT64_MAX)
 		return times;
 	json_object_del(times, "submitted");
-	json_object_set_new(times, "days", json_integer((least_s + DAY_S - 1) / DAY_S));
+	record_set_int(times, "days", (least_s + DAY_S - 1) / DAY_S);
 	if (least_s)
-		json_object_set_new(times, "seconds", json_integer(least_s));
+		record_set_int(times, "seconds", least_s);
 	return times;
 }
 
@@ -102,8 +102,8 @@ json_t *canvas_times_read(struct canvas_assignment *a, json_t *identities, json_
 	const char *who;
 	json_object_foreach(identities, who, identity) {
 		json_t *row = canvas_times_of(a, identity, NULL);
-		json_object_set_new(row, "row", json_integer((json_int_t)json_array_size(rows) + 1));
-		json_object_set_new(row, "student", json_string_nocheck(who));
+		record_set_int(row, "row", (json_int_t)json_array_size(rows) + 1);
+		record_set_text(row, "student", who);
 		json_object_set_new(row, "assignment", json_string(""));
 		if (json_get(row, "submitted") || json_get(row, "days"))
 			json_array_append(rows, row);

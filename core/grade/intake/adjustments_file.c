@@ -109,7 +109,7 @@ static int read_value(const char *item, const char *points, json_t *entry, struc
 		return err_set(e, "the item \"%s\" takes no points", item);
 	if (word_in(item, "waiver"))
 		return 0;
-	return number > 0 ? json_object_set_new(entry, "attempt", json_integer(number)) :
+	return number > 0 ? record_set_int(entry, "attempt", number) :
 		err_set(e, "give the attempt's number from --history, as in \"attempt 2\"");
 }
 
@@ -199,7 +199,7 @@ static json_t *find_item_columns(struct csv_table *t)
 		char *item = item_of(heading_of(t, i)), *field = xasprintf("item %zu", i);
 		if (is_unknown(t, i) && *item && !word_in(item, DESCRIPTIONS " #") && has_marks(t, i)) {
 			json_array_append_new(found, json_integer((json_int_t)i));
-			json_object_set_new(t->header, field, json_integer((json_int_t)i));
+			record_set_int(t->header, field, (json_int_t)i);
 		}
 		free(field);
 		free(item);
@@ -210,8 +210,9 @@ static json_t *find_item_columns(struct csv_table *t)
 static int read_student_row(const struct csv_table *t, size_t row, const json_t *item_columns, json_t *entries,
 	struct err *e)
 {
-	for (size_t i = 0; i < json_array_size(item_columns); i++) {
-		size_t column = (size_t)json_integer_value(json_array_get(item_columns, i));
+	json_t *position;
+	list_foreach(item_columns, position) {
+		size_t column = (size_t)json_integer_value(position);
 		const char *points = csv_cell(json_array_get(t->rows, row), column), *heading = heading_of(t, column);
 		if (!*points)
 			continue;
@@ -220,7 +221,7 @@ static int read_student_row(const struct csv_table *t, size_t row, const json_t 
 		free(item);
 		if (!entry)
 			return err_wrap(e, "%s", heading);
-		json_object_set_new(entry, "heading", json_string_nocheck(heading));
+		record_set_text(entry, "heading", heading);
 	}
 	return 0;
 }

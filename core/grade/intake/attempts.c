@@ -108,7 +108,7 @@ static bool is_suspect(const json_t *identities, const json_t *group)
 	const json_t *who = json_get(group, "who");
 	size_t n = json_array_size(who), identified = 0;
 	for (size_t i = 0; i < n; i++)
-		identified += is_identified(json_get(identities, json_string_value(json_array_get(who, i))));
+		identified += is_identified(json_get(identities, list_text(who, i)));
 	bool scheme = n >= SCHEME_MIN && 2 * n > json_object_size(identities) && !record_is(group, "certain");
 	return n > 1 && identified < n && !scheme;
 }
@@ -118,7 +118,7 @@ static void warn(const json_t *who, json_t *warnings)
 	struct buf list = BUF_EMPTY;
 	size_t n = json_array_size(who);
 	for (size_t i = 0; i < n && i < NAMES_SHOWN; i++)
-		buf_printf(&list, "%s\"%s\"", !i ? "" : i + 1 == n ? " and " : ", ", json_string_value(json_array_get(who, i)));
+		buf_printf(&list, "%s\"%s\"", !i ? "" : i + 1 == n ? " and " : ", ", list_text(who, i));
 	if (n > NAMES_SHOWN)
 		buf_printf(&list, " and %zu more", n - NAMES_SHOWN);
 	warning_add(warnings, "%s look like attempts or files of one student, but each counts as a student. If so, keep "

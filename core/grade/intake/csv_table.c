@@ -8,6 +8,7 @@
 #include "file_list.h"
 #include "identity.h"
 #include "person_name.h"
+#include "records.h"
 
 enum { HEADER_ROWS = 30, LONG_HEADING = 8 };
 #define DIGITS "0123456789"
@@ -44,7 +45,7 @@ void csv_table_done(struct csv_table *t)
 /* A leading apostrophe marks a cell as text. */
 const char *csv_cell(const json_t *row, size_t column)
 {
-	const char *text = json_string_value(json_array_get(row, column));
+	const char *text = list_text(row, column);
 	text = !text ? "" : text + (*text == '\'');
 	return word_in(text, "- n/a") ? "" : text;
 }
@@ -64,7 +65,7 @@ void csv_match_headings(const json_t *row, const struct csv_column *columns, siz
 	for (const struct csv_column *c = columns; c < columns + n; c++)
 		for (size_t i = 0; i < json_array_size(row) && !json_get(header, c->field); i++)
 			if (word_in(csv_heading(row, i).s, c->headings))
-				json_object_set_new(header, c->field, json_integer((json_int_t)i));
+				record_set_int(header, c->field, (json_int_t)i);
 }
 
 json_t *csv_unformat_number(const char *text, const char *separators)
@@ -122,9 +123,10 @@ static bool *find_unused(const struct csv_table *t, size_t n)
 void csv_table_warn_unused(const struct csv_table *t, const char *label, json_t *warnings)
 {
 	size_t width = 0, count = 0;
-	for (size_t i = 0; i < json_array_size(t->rows); i++)
-		if (json_array_size(json_array_get(t->rows, i)) > width)
-			width = json_array_size(json_array_get(t->rows, i));
+	json_t *row;
+	list_foreach(t->rows, row)
+		if (json_array_size(row) > width)
+			width = json_array_size(row);
 	bool *unused = find_unused(t, width);
 	struct buf names = BUF_EMPTY;
 	for (size_t i = 0; i < width; i++) {

@@ -202,7 +202,7 @@ static int add_autograder_submission(const struct reader *r, const char *path, s
 	if (file_exists(file) && !(metadata = json_read_file(file, METADATA_BYTES, e)))
 		return -1;
 	json_t *users = json_get(metadata, "users");
-	for (size_t i = 0; (user = json_array_get(users, i)); i++)
+	list_foreach(users, user)
 		person_set(user, "number", person_get(user, "sid"));
 	if (identity && json_array_size(users))
 		json_object_set(identity, "people", users);

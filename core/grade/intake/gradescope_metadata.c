@@ -100,7 +100,7 @@ json_t *gradescope_dates(const json_t *metadata)
 		"class_due", json_text(common, "due_date"));
 	for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
 		const json_t *latest = common;
-		for (size_t i = 0; (user = record_element(metadata, "users", i)); i++)
+		list_foreach(json_get(metadata, "users"), user)
 			if (timestamp_seconds(json_get(user, "assignment"), keys[k][0]) > timestamp_seconds(latest, keys[k][0]))
 				latest = json_get(user, "assignment");
 		if (latest != common)

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "locate.h"
+#include "records.h"
 
 #define SEPARATORS "_- ."
 
@@ -81,7 +82,7 @@ json_t *loose_files_group(const struct file_list *names, const struct lab *const
 		const char *prefix = arena_printf(&a, "%.*s", (int)n, names->path[i]);
 		has_times |= timed > 0;
 		if (n)
-			json_object_set_new_nocheck(prefixes, prefix, json_string_nocheck(prefix));
+			record_set_text(prefixes, prefix, prefix);
 	}
 	for (size_t i = 0; i < names->n && (has_times || json_object_size(prefixes) > 1); i++) {
 		json_t *prefix = longest_prefix(&a, prefixes, names->path[i]);
@@ -92,7 +93,7 @@ json_t *loose_files_group(const struct file_list *names, const struct lab *const
 		if (json_get(first_file, key))
 			has_several |= has_times || !are_versions(json_text(first_file, key), own);
 		else
-			json_object_set_new_nocheck(first_file, key, json_string_nocheck(own));
+			record_set_text(first_file, key, own);
 	}
 	json_decref(prefixes);
 	json_decref(first_file);

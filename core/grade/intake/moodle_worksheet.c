@@ -7,6 +7,7 @@
 #include "file_list.h"
 #include "identity.h"
 #include "person_name.h"
+#include "records.h"
 #include "timestamp.h"
 
 enum { TRANSLATIONS_MAX = 6 };
@@ -151,7 +152,7 @@ static void read_status(json_t *person)
 	person_set(person, "draft", after_prefix(status, drafts) ? "yes" : "");
 	person_set(person, "extension", find_extension(status, json_get(person, "submitted")));
 	if (*status && !json_get(person, "extension") && json_get(person, "submitted") && find_delay(status) >= 0)
-		json_object_set_new(person, MOODLE_DELAY, json_integer(find_delay(status)));
+		record_set_int(person, MOODLE_DELAY, find_delay(status));
 	json_object_del(person, "status");
 	free(status);
 }
@@ -180,7 +181,7 @@ static void read_times(json_t *person, unsigned orders)
 static const json_t *earliest_row(const json_t *people, const char *field)
 {
 	const json_t *first = NULL, *person;
-	for (size_t i = 0; (person = json_array_get(people, i)); i++)
+	list_foreach(people, person)
 		if (json_get(person, field) && (!first || timestamp_seconds(person, field) < timestamp_seconds(first, field)))
 			first = person;
 	return first;
@@ -190,16 +191,16 @@ void moodle_worksheet_interpret(json_t *people)
 {
 	json_t *person;
 	unsigned orders = 0;
-	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
+	list_foreach(people, person) {
 		read_status(person);
 		for (size_t k = 0; k < ARRAY_LEN(times); k++)
 			orders |= timestamp_order(person_get(person, times[k].field));
 	}
-	for (size_t i = 0; (person = json_array_get(people, i)); i++)
+	list_foreach(people, person)
 		read_times(person, orders);
 	const char *class_due = person_get(earliest_row(people, "due"), "due");
 	int64_t class_cutoff_s = timestamp_seconds(earliest_row(people, "cutoff"), "cutoff");
-	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
+	list_foreach(people, person) {
 		person_set(person, "class_due", class_due);
 		if (timestamp_seconds(person, "cutoff") <= class_cutoff_s) /* the class's cutoff is the course's to set */
 			json_object_del(person, "cutoff");

@@ -2,6 +2,8 @@
 
 #include <ctype.h>
 
+#include "records.h"
+
 #define DIGITS "0123456789"
 
 /* The length of a database ID that is followed by an underscore, or 0. */
@@ -90,7 +92,7 @@ bool platform_parse_moodle(struct arena *a, const char *entry, struct platform_n
 static bool agrees(json_t *seen, const char *key, const char *value)
 {
 	bool same = strcmp(json_get_string(seen, key, value), value) == 0;
-	json_object_set_new_nocheck(seen, key, json_string_nocheck(value));
+	record_set_text(seen, key, value);
 	return same;
 }
 

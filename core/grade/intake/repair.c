@@ -33,7 +33,7 @@ static enum file_kind kind_of(const char *path)
 
 static const char *word_at(const json_t *words, size_t i)
 {
-	const char *word = json_string_value(json_array_get(words, i));
+	const char *word = list_text(words, i);
 	return word ? word : "";
 }
 

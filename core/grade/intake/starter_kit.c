@@ -42,11 +42,11 @@ json_t *starter_kit_entry(struct intake *in, const char *language)
 const char *starter_kit_build_tool(const json_t *build)
 {
 	for (size_t i = 0; i < json_array_size(build); i++) {
-		const char *word = json_string_value(json_array_get(build, i));
+		const char *word = list_text(build, i);
 		if (word && word_in(word, "java.mk rust.mk"))
 			return word;
 	}
-	const char *program = json_string_value(json_array_get(build, 0));
+	const char *program = list_text(build, 0);
 	return program ? program : "";
 }
 

@@ -136,9 +136,7 @@ static void add_most_failed(struct buf *b, struct view *v)
 
 static void add_to_group(json_t *groups, const char *key, const char *member)
 {
-	if (!json_get(groups, key))
-		json_object_set_new_nocheck(groups, key, json_array());
-	json_array_append_new(json_get(groups, key), json_string_nocheck(member));
+	json_array_append_new(record_list(groups, key), json_string_nocheck(member));
 }
 
 static const char *why_not_graded(const struct lab_row *row)
@@ -169,7 +167,7 @@ static void add_reasons(struct buf *b, struct view *v, json_t *names_by_reason, 
 		bool folded = json_array_size(names) > NAMES_SHOWN;
 		grade_html(b, folded ? "<tr><td><details><summary>%d submissions</summary>" : "<tr><td>",
 			(int)json_array_size(names));
-		for (size_t i = 0; (who = json_string_value(json_array_get(names, i))); i++)
+		for (size_t i = 0; (who = list_text(names, i)); i++)
 			grade_html(b, i ? ", " LINK : LINK, who, encoding_name(&v->arena, who));
 		buf_printf(b, "%s</td><td>%s", folded ? "</details>" : "", label);
 		grade_html(b, "%s</td></tr>\n", reason);
@@ -210,15 +208,15 @@ static void add_warnings(struct buf *b, const struct class_results *r, const jso
 {
 	json_t *groups = json_object(), *group;
 	const char *text, *key;
-	for (size_t i = 0; (text = json_string_value(json_array_get(warnings, i))); i++) {
+	for (size_t i = 0; (text = list_text(warnings, i)); i++) {
 		const struct slice name = quoted_part(text);
 		key = semester_printf(r->term, "%.*s%s", (int)(name.s - text), text, name.s + name.n);
 		add_to_group(groups, key, text);
 	}
 	buf_str(b, json_object_size(groups) ? "<h2>Warnings</h2>\n<ul class=\"warnings\">\n" : "");
 	json_object_foreach(groups, key, group) {
-		grade_html(b, "<li>%s", json_string_value(json_array_get(group, 0)));
-		for (size_t i = 1; (text = json_string_value(json_array_get(group, i))); i++)
+		grade_html(b, "<li>%s", list_text(group, 0));
+		for (size_t i = 1; (text = list_text(group, i)); i++)
 			grade_html(b, i == 1 ? "\nLikewise: %s" : ", %s", arena_copy(&r->term->arena, quoted_part(text)).s);
 		buf_str(b, "</li>\n");
 	}
@@ -393,7 +391,7 @@ static void add_totals_view(struct buf *b, const struct class_results *r)
 
 static bool has_work(const struct semester *t, size_t lab)
 {
-	for (const struct student *s = t->student; s < t->student + t->students_n; s++)
+	students_foreach(t, s)
 		if (s->lab[lab].scored || s->lab[lab].attempts_n)
 			return true;
 	return false;

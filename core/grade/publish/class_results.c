@@ -95,7 +95,7 @@ struct file_list student_notes(const struct class_results *r, const struct stude
 		const struct attempt *shown = student_shown_attempt(&row->student->lab[lab]);
 		for (size_t i = 0; shown && (note = record_element(shown->entry, "notes", i)); i++) {
 			const char *text = json_text(note, "text");
-			if ((json_get_int(note, "kind", 0) & kinds) && !json_get(seen, text) && !json_object_set(seen, text, note))
+			if ((record_int(note, "kind") & kinds) && !json_get(seen, text) && !json_object_set(seen, text, note))
 				file_list_add(a, &notes, text);
 		}
 	}

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "export.h"
+#include "records.h"
 
 /* A whole number as such: some readers take no other. */
 static json_t *number(double points)
@@ -61,8 +62,8 @@ static void add_whole_scores(json_t *result, const struct grade *g, int n)
 		json_array_append_new(tests, json_pack("{s:o, s:b, s:I, s:I}", "test-name",
 			json_sprintf("%s/%s", g[i].lab, g[i].test), "passed", grade_passed(&g[i]), "score", earned[i],
 			"max-score", earned[i] + lost[i]));
-	json_object_set_new(result, "score", json_integer(score < 0 ? 0 : score < most ? score : most));
-	json_object_set_new(result, "max-score", json_integer(most));
+	record_set_int(result, "score", score < 0 ? 0 : score < most ? score : most);
+	record_set_int(result, "max-score", most);
 	json_object_set_new(result, "tests", tests);
 	free(lost);
 	free(earned);

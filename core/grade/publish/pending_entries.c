@@ -32,12 +32,12 @@ static int add_entries(struct semester *t, struct pending_entries *all, const js
 		SQL_TEXTS(json_text(run, "id")), e) : gradebook_select(t->ledger.book, OF_MISSING_SHARDS, NULL, 0, e);
 	rows = semester_own(t, ledger_parse_column(&t->ledger, rows, "people", e));
 	const json_t *row;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
+	list_foreach(rows, row) {
 		all->entry = arena_room(&t->arena, all->entry, all->n, &all->cap, sizeof *all->entry);
 		all->entry[all->n++] = (struct pending_entry){ .id = json_text(row, "id"),
 			.who = json_text(row, "who"), .lab = json_text(row, "lab"),
-			.people = json_get(row, "people"), .shard = (int)json_get_int(row, "shard", 0),
-			.shards = (int)json_get_int(row, "shards", 0), .run = json_get_int(run, "number", 0),
+			.people = json_get(row, "people"), .shard = (int)record_int(row, "shard"),
+			.shards = (int)record_int(row, "shards"), .run = record_int(run, "number"),
 			.command = json_text(run, "command") };
 	}
 	return rows ? 0 : -1;
@@ -45,12 +45,11 @@ static int add_entries(struct semester *t, struct pending_entries *all, const js
 
 static int add_interrupted_runs(struct semester *t, struct pending_entries *all, struct err *e)
 {
-	const json_t *any = semester_own(t,
-		gradebook_select(t->ledger.book, "SELECT 1 FROM runs WHERE state NOT NULL LIMIT 1", NULL, 0, e));
+	const json_t *any = semester_select(t, "SELECT 1 FROM runs WHERE state NOT NULL LIMIT 1", NULL, 0, e);
 	if (!json_array_size(any))
 		return any ? 0 : -1;
 	const json_t *runs = semester_own(t, grade_runs(&t->ledger, e)), *run;
-	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+	list_foreach(runs, run)
 		if (grade_run_is_interrupted(run) && add_entries(t, all, run, e) != 0)
 			return -1;
 	return runs ? 0 : -1;
@@ -68,7 +67,7 @@ int64_t pending_entries_continued_by(const struct ledger *l, const json_t *run)
 		return 0;
 	json_t *rows = gradebook_select(l->book, CONTINUED_BY, SQL_TEXTS(json_text(run, "id")),
 		IGNORED_ERROR);
-	int64_t number = json_get_int(json_array_get(rows, 0), "number", 0);
+	int64_t number = record_int(json_array_get(rows, 0), "number");
 	json_decref(rows);
 	return number;
 }

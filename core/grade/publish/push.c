@@ -72,8 +72,9 @@ static void record(struct platform *p, struct sent_score score)
 	struct arena *a = &p->canvas->arena;
 	p->sent = arena_room(a, p->sent, p->sent_n, &p->sent_cap, sizeof *p->sent);
 	p->report->sent++;
-	for (size_t i = 0; i < json_array_size(submissions); i++) {
-		int64_t id = canvas_id(json_array_get(submissions, i), "user_id");
+	json_t *submission;
+	list_foreach(submissions, submission) {
+		int64_t id = canvas_id(submission, "user_id");
 		const char *user = arena_printf(a, "%lld", (long long)id);
 		size_t at = (size_t)json_get_int(p->holders, user, (int64_t)p->sent_n);
 		struct sent_score *earlier = at < p->sent_n ? &p->sent[at] : NULL;
@@ -84,7 +85,7 @@ static void record(struct platform *p, struct sent_score score)
 			p->report->sent--;
 		}
 		if (id)
-			json_object_set_new(p->holders, user, json_integer((json_int_t)p->sent_n));
+			record_set_int(p->holders, user, (json_int_t)p->sent_n);
 	}
 	for (size_t i = 0; score.user && i < p->sent_n; i++)
 		p->sent[i].repeated |= p->sent[i].user == score.user;
@@ -234,7 +235,7 @@ static void add_missing_page(json_t *names_by_reason, const char *reason, const 
 {
 	const char *names = json_text(names_by_reason, reason);
 	char *more = xasprintf("%s%s%s", names, *names ? ", " : "", who);
-	json_object_set_new_nocheck(names_by_reason, reason, json_string_nocheck(more));
+	record_set_text(names_by_reason, reason, more);
 	free(more);
 }
 

@@ -113,7 +113,7 @@ static const char *list_without(struct arena *a, const char *list, const char *e
 static void remove_kept_rows(struct semester *t, const struct student_lab *s, json_t *before, json_t *now)
 {
 	json_t *row, *both[] = { before, now };
-	for (size_t i = 0; (row = record_element(s->adjustments, "adjustment", i)); i++) {
+	list_foreach(json_get(s->adjustments, "adjustment"), row) {
 		const char *text = adjustment_text(t, "adjustment", semester_own(t, json_pack("[O]", row)));
 		for (size_t k = 0; k < ARRAY_LEN(both); k++) {
 			const char *rest = list_without(&t->arena, json_text(both[k], "adjustment"), text);
@@ -280,8 +280,9 @@ static json_t *compare(struct semester *t, bool strict, struct err *e)
 	json_t *rows = local ? gradebook_select(t->ledger.book, "SELECT * FROM scores", NULL, 0, e) : NULL;
 	json_t **reported = (json_t **)arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *reported);
 	json_t *changes = rows ? semester_array(t) : NULL;
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		place_score(t, json_array_get(rows, i), reported, changes);
+	json_t *row;
+	list_foreach(rows, row)
+		place_score(t, row, reported, changes);
 	for (size_t lab = 0; rows && lab < t->labs_n; lab++)
 		compare_lab(t, lab, reported, strict, json_get(local, ONLY_POINTS), changes);
 	json_decref(rows);
@@ -326,9 +327,9 @@ int score_changes_set_baseline(struct semester *t, struct err *e)
 
 json_t *score_changes_log(struct semester *t, struct err *e)
 {
-	return semester_own(t, gradebook_select(t->ledger.book, "SELECT datetime(c.recorded) AS recorded, person, student, "
+	return semester_select(t, "SELECT datetime(c.recorded) AS recorded, person, student, "
 		"lab, old, new, reason, '' || number AS run FROM changes c LEFT JOIN runs ON id = c.run "
-		"ORDER BY c.recorded, c.rowid", NULL, 0, e));
+		"ORDER BY c.recorded, c.rowid", NULL, 0, e);
 }
 
 json_t *score_changes_mark_held(struct semester *t, const json_t *changes)
@@ -356,9 +357,10 @@ static int write_log(struct semester *t, struct err *e)
 	if (!log)
 		return -1;
 	buf_str(&b, "time_utc,student,assignment,from,to,reason,run\n");
-	for (size_t i = 0; i < json_array_size(log); i++)
+	json_t *change;
+	list_foreach(log, change)
 		for (size_t k = 0; k < ARRAY_LEN(columns); k++) {
-			csv_add_field(&b, json_text(json_array_get(log, i), columns[k]));
+			csv_add_field(&b, json_text(change, columns[k]));
 			buf_char(&b, k + 1 < ARRAY_LEN(columns) ? ',' : '\n');
 		}
 	return forms_write(t->ledger.folder, "changes.csv", &b, e);

@@ -201,7 +201,7 @@ static int remove_outdated(struct semester *t, json_t *names, struct err *e)
 	json_t *former = semester_object(t), *value;
 	const char *name;
 	json_object_update(former, json_get(local, "pages"));
-	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
+	list_foreach(t->entries, value)
 		keys_add(former, json_text(value, "who"));
 	json_object_foreach(former, name, value)
 		if (!json_get(names, name) && *name && *name != '.' && !strchr(name, '/'))

@@ -14,7 +14,7 @@
 
 static bool has_anonymous_work(const struct semester *t, size_t lab)
 {
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+	attempts_foreach(t, a)
 		if (a->lab == lab && json_get(identity_person(a->identity, 0), "anonymous_id"))
 			return true;
 	return false;

@@ -40,7 +40,7 @@ static long long last_upload(struct semester *t, const json_t *entry)
 	long long last = 0;
 	struct platform_name p;
 	for (size_t i = 0; json_get(identity_of(entry), "canvas") && json_is_string(json_array_get(files, i)); i++)
-		if (platform_parse_canvas(&t->arena, path_name(json_string_value(json_array_get(files, i))), &p) &&
+		if (platform_parse_canvas(&t->arena, path_name(list_text(files, i)), &p) &&
 		    strtoll(p.attachment, NULL, 10) > last)
 			last = strtoll(p.attachment, NULL, 10);
 	return last;
@@ -62,7 +62,7 @@ static struct history history_of(struct semester *t, const json_t *entry, const 
 {
 	struct history h = { 0 };
 	const json_t *old;
-	for (size_t i = 0; (old = json_array_get(earlier, i)); i++) {
+	list_foreach(earlier, old) {
 		bool here = record_has(old, "lab", json_text(entry, "lab"));
 		h.same_here |= here && same(entry, old);
 		h.other_here |= here && !same(entry, old);
@@ -84,12 +84,10 @@ static struct tally count_lab(struct semester *t, const char *lab, bool (*same)(
 {
 	json_t *earlier = semester_object(t), *entry;
 	struct tally n = { 0 };
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+	list_foreach(t->entries, entry) {
 		const char *who = json_text(entry, "who");
-		if (!json_get(earlier, who))
-			json_object_set_new_nocheck(earlier, who, json_array());
 		if (!json_get(entry, "current"))
-			json_array_append(json_get(earlier, who), entry);
+			json_array_append(record_list(earlier, who), entry);
 		if (!json_get(entry, "current") || !record_has(entry, "lab", lab))
 			continue;
 		struct history h = history_of(t, entry, json_get(earlier, who), same);

@@ -38,7 +38,7 @@ static void find_test_student(struct semester *t)
 	size_t hashed = 0;
 	for (size_t i = 0; i < t->students_n; i++)
 		hashed += has_hashed_login(t->student[i].person);
-	for (struct student *s = t->student; s < t->student + t->students_n; s++) {
+	students_foreach(t, s) {
 		bool stands_out = hashed == 1 && t->students_n > 1 && has_hashed_login(s->person);
 		s->is_test_student = json_get(s->person, "canvas_id") && !json_get(s->person, "number") &&
 			(stands_out || same_name(person_get(s->person, "name"), "Test Student"));
@@ -80,7 +80,7 @@ static const json_t *find_longest_extensions(struct semester *t, size_t lab)
 			continue;
 		const struct student_lab *other = &t->student[json_get_int(longest, s->team, (int64_t)i)].lab[lab];
 		if (lateness_own_due(t, lab, s).last_s >= lateness_own_due(t, lab, other).last_s)
-			json_object_set_new_nocheck(longest, s->team, json_integer((json_int_t)i));
+			record_set_int(longest, s->team, (json_int_t)i);
 	}
 	return longest;
 }
@@ -88,11 +88,11 @@ static const json_t *find_longest_extensions(struct semester *t, size_t lab)
 static void find_awaited_work(struct semester *t, size_t lab)
 {
 	const json_t *longest = find_longest_extensions(t, lab);
-	for (struct student *student = t->student; student < t->student + t->students_n; student++) {
+	students_foreach(t, student) {
 		struct student_lab *s = &student->lab[lab];
 		if (s->attempts_n || s->excuse)
 			continue;
-		const struct student *extended = s->team ? &t->student[json_get_int(longest, s->team, 0)] : student;
+		const struct student *extended = s->team ? &t->student[record_int(longest, s->team)] : student;
 		const struct course_time due = lateness_own_due(t, lab, &extended->lab[lab]);
 		if (!has_passed(t->lab[lab].assignment, &due))
 			s->due_at = due;
@@ -108,8 +108,9 @@ static void drop_lapsed_zero(struct semester *t, size_t lab, struct student_lab 
 {
 	const json_t *rows = json_get(s->adjustments, "adjustment");
 	bool has_zero = false;
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		has_zero |= is_missing_zero(json_array_get(rows, i));
+	json_t *row;
+	list_foreach(rows, row)
+		has_zero |= is_missing_zero(row);
 	if (!has_zero)
 		return;
 	s->had_zero = s->attempts_n;

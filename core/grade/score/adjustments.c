@@ -181,7 +181,7 @@ static bool conflicts(struct semester *t, const json_t *fact, const json_t *row)
 {
 	const json_t *other;
 	bool conflict = !item_is_additive(json_text(row, "item"));
-	for (size_t i = 0; (other = record_element(fact, "rows", i)); i++)
+	list_foreach(json_get(fact, "rows"), other)
 		conflict |= records_agree(other, row, "reason") || (json_get(other, "points") && json_get(row, "points") &&
 			same_reason(t, json_text(other, "reason"), json_text(row, "reason")));
 	return fact && conflict;
@@ -213,7 +213,7 @@ static int add_to_fact(struct semester *t, size_t lab, const struct student *s, 
 {
 	const char *item = json_text(row, "item"), *label = s ? semester_student_label(t, s) : "everyone";
 	const char *key = key_of(t, lab, s, item);
-	const char *attempt = s ? numbered_attempt(&s->lab[lab], json_get_int(row, "attempt", 0)) : NULL;
+	const char *attempt = s ? numbered_attempt(&s->lab[lab], record_int(row, "attempt")) : NULL;
 	if (json_get(row, "attempt") && !attempt)
 		return err_set(e, "%s has no such attempt; --history lists them", label);
 	if (conflicts(t, json_get(facts, key), row))
@@ -300,19 +300,19 @@ int adjustments_store(struct semester *t, const json_t *rows, const char *path, 
 		return 0;
 	json_t *names = semester_object(t), *facts = semester_object(t), *row;
 	json_t *found[SEMESTER_LABS_MAX] = { NULL };
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+	list_foreach(rows, row)
 		json_object_set(names, json_text(row, "student"), row);
 	for (size_t lab = 0; lab < t->labs_n; lab++)
 		found[lab] = semester_find_students(t, lab, names);
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+	list_foreach(rows, row)
 		if (take_row(t, row, found, facts, e) != 0)
-			return err_wrap(e, "row %lld", (long long)json_get_int(row, "row", 0));
+			return err_wrap(e, "row %lld", record_int(row, "row"));
 	if (decisions_store(t, facts, path, e) != 0 || adjustments_load(t, e) != 0)
 		return -1;
 	absences_find(t);
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+	list_foreach(rows, row)
 		if (check_effect(t, row, e) != 0)
-			return err_wrap(e, "row %lld", (long long)json_get_int(row, "row", 0));
+			return err_wrap(e, "row %lld", record_int(row, "row"));
 	return 0;
 }
 
@@ -373,7 +373,7 @@ static void load_for_everyone(struct semester *t, size_t lab, json_t *fact)
 	const char *item = json_text(fact, "item");
 	if (json_array_size(json_get(fact, "rows")))
 		json_object_set(t->lab[lab].regrades, item, json_get(fact, "rows"));
-	for (struct student *s = t->student; s < t->student + t->students_n; s++)
+	students_foreach(t, s)
 		if (s->lab[lab].attempts_n && !adjustment_of(&s->lab[lab], item))
 			give_fact(t, lab, &s->lab[lab], fact);
 }
@@ -441,7 +441,7 @@ double adjustments_apply(struct semester *t, size_t lab, const struct student_la
 		points += add_grade(grades, name, a->manual[i].name, points_of(row), a->manual[i].points,
 			json_get_string(row, "reason", "not graded yet"));
 	}
-	for (size_t i = 0; (row = record_element(s->adjustments, "adjustment", i)); i++)
+	list_foreach(json_get(s->adjustments, "adjustment"), row)
 		points += add_grade(grades, name, "adjustment", points_of(row), 0, json_text(row, "reason"));
 	row = adjustment_of(s, "score");
 	if (row)

@@ -140,7 +140,7 @@ static int adopt_course(const struct course *c, struct gradebook *book, const ch
 		"GROUP BY lab ORDER BY begun DESC, lab", NULL, 0, e), *row;
 	int rc = labs ? 0 : -1;
 	for (size_t i = 0; rc == 0 && (row = json_array_get(labs, i)); i++)
-		if (!*before && json_get_int(row, "begun", 0))
+		if (!*before && record_int(row, "begun"))
 			rc = err_set(e, "%s was graded without a course; use a new --out", folder);
 		else if (!course_assignment(c, json_text(row, "lab")))
 			rc = err_set(e, "%s has results for %s, which is not an assignment of this course; use a new --out", folder,

@@ -68,14 +68,14 @@ bool decision_is_new(const struct semester *t, const json_t *decision)
 bool entry_follows(const json_t *entry, const json_t *decision)
 {
 	const json_t *other = json_get(decision, "entry");
-	int64_t delay = json_get_int(entry, "time", 0) - json_get_int(other, "time", 0);
-	return delay ? delay > 0 : json_get_int(entry, "row", 0) > json_get_int(other, "row", 0);
+	int64_t delay = record_int(entry, "time") - record_int(other, "time");
+	return delay ? delay > 0 : record_int(entry, "row") > record_int(other, "row");
 }
 
 static json_t *find_reason(const json_t *rows, const char *reason)
 {
 	json_t *row;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+	list_foreach(rows, row)
 		if (record_has(row, "reason", reason))
 			break;
 	return row;
@@ -87,7 +87,7 @@ static json_t *find_reason(const json_t *rows, const char *reason)
 static void replace_row(struct semester *t, struct student_lab *s, const char *reason, json_t *row, bool sorted)
 {
 	json_t *rows = semester_array(t), *other;
-	for (size_t i = 0; (other = record_element(s->adjustments, ADDITIVE, i)); i++) {
+	list_foreach(json_get(s->adjustments, ADDITIVE), other) {
 		int order = strcmp(json_text(other, "reason"), reason);
 		if (row && sorted && order > 0) {
 			json_array_append(rows, row);
@@ -169,7 +169,7 @@ void decisions_share(struct semester *t, const struct student_lab *from, struct 
 	bool has_old_format = false;
 	json_object_foreach(teammate->decisions, subject, own)
 		has_old_format |= is_of_old_format(own) && !is_missing_zero(decision_row(own));
-	for (size_t i = 0; (row = record_element(from->adjustments, ADDITIVE, i)); i++) {
+	list_foreach(json_get(from->adjustments, ADDITIVE), row) {
 		const char *reason = json_text(row, "reason");
 		json_t *decision = decision_for(t, from, reason);
 		bool is_replaced = decision_for(t, teammate, reason) || (has_old_format && is_of_old_format(decision));
@@ -223,7 +223,7 @@ static bool could_be_same(struct semester *t, const json_t *old, const json_t *n
 	bool is_related = rewords(new, json_text(old, "subject")) || (json_get(old, "file") && json_get(new, "file") &&
 		(looks_same(decision_row(new), decision_row(old)) ||
 		same_reason(t, json_text(old, "subject"), json_text(new, "subject"))));
-	for (size_t i = 0; (original = record_element(old, "rewords", i)); i++)
+	list_foreach(json_get(old, "rewords"), original)
 		is_related |= rewords(new, json_text(original, "reason"));
 	return is_related && !was_beside(t, old, new) && !was_beside(t, new, old);
 }
@@ -279,7 +279,7 @@ static struct group group_of(const struct file *f, const char *key, json_t *abou
 	struct group g = { .file = f, .key = key, .lab = json_text(about, "lab"), .item = json_text(about, "item"),
 		.label = "everyone", .about = about, .given = json_get(f->given, group_id(t, about)) };
 	if (json_get(about, "student")) {
-		const struct student *s = &t->student[json_get_int(about, "student", 0)];
+		const struct student *s = &t->student[record_int(about, "student")];
 		g.label = semester_student_label(t, s);
 		g.in = &s->lab[semester_lab_named(t, g.lab)];
 	}
@@ -305,7 +305,7 @@ const char *row_hash(struct semester *t, const json_t *row)
 static json_t *hash_rows(struct semester *t, const json_t *rows)
 {
 	json_t *given = json_object(), *row;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+	list_foreach(rows, row)
 		json_object_set_new(given, ledger_hash(&t->arena, json_text(row, "reason")), json_string(row_hash(t, row)));
 	return given;
 }
@@ -361,7 +361,7 @@ static void add_relations(const struct group *g, const json_t *row, const json_t
 		if (other != row && !json_get(other, "withdrawn"))
 			keys_add(beside, ledger_hash(&t->arena, json_text(other, "reason")));
 	json_object_set_new(fact, "rewords", json_array());
-	for (size_t i = 0; (other = json_array_get(originals, i)); i++)
+	list_foreach(originals, other)
 		if (!rewords(fact, json_text(other, "reason")))
 			json_array_append(json_get(fact, "rewords"), other);
 	json_object_set_new(fact, "beside", beside);
@@ -445,7 +445,7 @@ static int store_group(const struct group *g, struct err *e)
 	struct semester *t = g->file->term;
 	json_t *row;
 	bool adds_reason = false;
-	for (size_t i = 0; (row = record_element(g->about, "rows", i)); i++) {
+	list_foreach(json_get(g->about, "rows"), row) {
 		if (store_row(g, row, e) != 0)
 			return -1;
 		adds_reason |= !*former_row(g, row);
@@ -507,7 +507,7 @@ static void find_history(const struct file *f, json_t *groups)
 	json_object_foreach(groups, key, value) {
 		const struct group g = group_of(f, key, value);
 		json_object_set(f->groups, group_id(f->term, value), value);
-		for (size_t i = 0; (row = record_element(value, "rows", i)); i++) {
+		list_foreach(json_get(value, "rows"), row) {
 			adopt_known_spelling(&g, row);
 			f->edit->rows++;
 			f->edit->repeats |= is_repeated(&g, row);
@@ -556,7 +556,7 @@ static int find_deleted_rows(const struct file *f, const char *key, json_t *last
 			continue;
 		f->edit->deleted++;
 		if (has_moved(f, decision))
-			dispute_note_move(t, f->edit, last, subject, decision);
+			dispute_note_move(t, f->edit, subject, decision);
 	}
 	keys_add(last, "deleted");
 	return listed ? 0 : ledger_put_fact(&t->ledger, FACT_DECISION, key, json_incref(last), e);
@@ -589,8 +589,9 @@ int decisions_store(struct semester *t, json_t *groups, const char *path, struct
 	json_t *about;
 	if (!f.stored || !runs)
 		return -1;
-	for (size_t i = 0; i < json_array_size(runs); i++)
-		find_old_history(&f, json_array_get(runs, i));
+	json_t *run;
+	list_foreach(runs, run)
+		find_old_history(&f, run);
 	find_history(&f, groups);
 	json_object_foreach(f.stored, key, about)
 		if (json_get(about, "given") && record_has(about, "file", f.id) && !json_get(about, "deleted") &&

@@ -85,12 +85,11 @@ struct file_edit {
 	json_t *moved;        /* a dispute for each deleted row that the file now gives to another student */
 };
 
-/* The subject of a row of --times, whose `decision` is the attempt's `given`. No adjustment has this subject. */
+/* The subject of a row of --times, whose decision has the attempt's `given` as its `rows`.
+ * No adjustment has this subject. */
 #define GIVEN_TIME " time"
 
-/* `work` has the lab and the person. */
-void dispute_note_move(struct semester *, struct file_edit *, const json_t *work, const char *subject,
-	const json_t *decision);
+void dispute_note_move(struct semester *, struct file_edit *, const char *subject, const json_t *decision);
 /* Stores nothing if the file has new rows under an old name, of which some merely happen to equal deleted ones. */
 int disputes_store_moves(struct semester *, const struct file_edit *, struct err *);
 

@@ -73,8 +73,8 @@ bool dispute_is_open(struct semester *t, const struct student_lab *s, json_t *st
 /* The key of a confirmation has the hash of the dispute's state. */
 static bool is_confirmed(struct semester *t, const json_t *state)
 {
-	return json_array_size(semester_own(t, gradebook_select(t->ledger.book, "SELECT 1 FROM facts WHERE kind = '"
-		FACT_CONFIRMED "' AND instr(key, ?1)", SQL_TEXTS(row_hash(t, state)), IGNORED_ERROR)));
+	return json_array_size(semester_select(t, "SELECT 1 FROM facts WHERE kind = '"
+		FACT_CONFIRMED "' AND instr(key, ?1)", SQL_TEXTS(row_hash(t, state)), IGNORED_ERROR));
 }
 
 int dispute_raise(struct semester *t, const char *subject, const json_t *old, const json_t *new, struct err *e)
@@ -112,17 +112,11 @@ int disputes_store(const struct ledger *l, json_t *disputes, struct err *e)
 	return 0;
 }
 
-void dispute_note_move(struct semester *t, struct file_edit *edit, const json_t *work, const char *subject,
-	const json_t *decision)
+void dispute_note_move(struct semester *t, struct file_edit *edit, const char *subject, const json_t *decision)
 {
-	bool is_time = strcmp(subject, GIVEN_TIME) == 0;
-	json_t *state = json_object();
-	if (is_time)
-		add_fingerprint(t, state, subject, json_pack("[O]", decision));
-	else
-		add_decision(t, state, subject, decision, true);
-	json_array_append_new(edit->moved, json_pack("{s:O, s:O, s:s, s:o}", "lab", json_get(work, "lab"), "person",
-		json_get(work, "person"), "reason", is_time ? "row in --times" : decision_text(t, decision), "moved", state));
+	json_array_append_new(edit->moved, json_pack("{s:O, s:O, s:s, s:o}", "lab", json_get(decision, "lab"), "person",
+		json_get(decision, "person"), "reason", json_get(decision, "item") ? decision_text(t, decision) : "row in --times",
+		"moved", add_decision(t, json_object(), subject, decision, true)));
 }
 
 int disputes_store_moves(struct semester *t, const struct file_edit *edit, struct err *e)

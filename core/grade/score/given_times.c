@@ -15,10 +15,10 @@ enum { DAYS_MAX = 10000 };
 
 int given_times_check(const struct course *c, const json_t *times, struct err *e)
 {
-	for (size_t i = 0; i < json_array_size(times); i++) {
-		const json_t *entry = json_array_get(times, i);
+	const json_t *entry;
+	list_foreach(times, entry) {
 		const char *name = json_text(entry, "assignment");
-		long long row = json_get_int(entry, "row", 0);
+		long long row = record_int(entry, "row");
 		struct timestamp t;
 		if (*name && !course_assignment(c, name))
 			return err_set(e, "row %lld: the course has no assignment \"%s\"", row, name);
@@ -69,7 +69,7 @@ static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 		struct attempt *a = described_attempt(semester_found_student(t, students, 0), lab);
 		json_int_t n = (json_int_t)fmin(ceil(record_number(t->lab[lab].late_days, name)), DAYS_MAX);
 		if (a && (!json_object_size(a->given) ||
-		    (json_get(a->given, "rubric") && n > json_get_int(a->given, "days", 0))))
+		    (json_get(a->given, "rubric") && n > record_int(a->given, "days"))))
 			rc = give(t, a, json_pack("{s:s, s:I, s:b}", "source", TIME_INSTRUCTOR, "days", n, "rubric", true), e);
 	}
 	return rc;
@@ -101,7 +101,7 @@ static int take_row(struct semester *t, struct attempt *a, json_t *row, json_t *
 	const json_t *other = json_get(taken, attempt_id(a));
 	if (other && !t->replaying && !json_equal(a->given, semester_own(t, record_of(row))))
 		return err_set(e, "--times: rows %lld and %lld disagree about the submission \"%s\"",
-			(long long)json_get_int(other, "row", 0), (long long)json_get_int(row, "row", 0), a->who);
+			record_int(other, "row"), record_int(row, "row"), a->who);
 	json_object_set(taken, attempt_id(a), row);
 	return take_due_date(t, a, json_get(row, "due"), e) == 0 ? give(t, a, record_of(row), e) : -1;
 }
@@ -172,7 +172,7 @@ static bool has_time_of(struct semester *t, const json_t *version, const struct 
 /* The file now gives the student's time to other work of the same download. */
 static bool has_moved(struct semester *t, const struct file *f, const struct student *s, size_t lab)
 {
-	for (const struct student *other = t->student; other < t->student + t->students_n; other++)
+	students_foreach(t, other)
 		if (other->lab[lab].attempts_n &&
 		    json_equal(described_attempt(other, lab)->given, described_attempt(s, lab)->given) &&
 		    has_time_of(t, f->now, other, lab) && !has_time_of(t, f->before, other, lab) &&
@@ -191,8 +191,8 @@ static int hold_moved_times(struct semester *t, const struct file *f, size_t lab
 		edit.deleted += had && !has;
 		edit.repeats |= had && has;
 		if (had && !has && has_moved(t, f, s, lab))
-			dispute_note_move(t, &edit, semester_own(t, json_pack("{s:s, s:O}", "lab", f->lab, "person", s->person)),
-				GIVEN_TIME, described_attempt(s, lab)->given);
+			dispute_note_move(t, &edit, GIVEN_TIME, semester_own(t, json_pack("{s:s, s:O, s:O}", "lab", f->lab,
+				"person", s->person, "rows", described_attempt(s, lab)->given)));
 	}
 	return disputes_store_moves(t, &edit, e);
 }
@@ -223,7 +223,7 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 		struct attempt *a = described_attempt(s, lab);
 		if (are_new && lab < t->labs_n)
 			lateness_check_name(t, lab, found, name,
-				semester_printf(t, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
+				semester_printf(t, "--times, row %lld", record_int(row, "row")));
 		const json_t *kept = json_get(waiting, name) ? semester_own(t, record_of(json_get(waiting, name))) : NULL;
 		if (f && a)
 			keys_add(f->now, work_hash(t, s, lab, semester_own(t, record_of(row))));
@@ -246,7 +246,7 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, const s
 static json_t *rows_for(struct semester *t, const json_t *times, const char *assignment)
 {
 	json_t *rows = semester_array(t), *row;
-	for (size_t i = 0; (row = json_array_get(times, i)); i++)
+	list_foreach(times, row)
 		if (record_has(row, "assignment", assignment))
 			json_array_append(rows, row);
 	return rows;

@@ -34,8 +34,9 @@ bool ledger_parse_member(json_t *row, const char *key)
 
 json_t *ledger_parse_column(const struct ledger *l, json_t *rows, const char *column, struct err *e)
 {
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		if (!ledger_parse_member(json_array_get(rows, i), column)) {
+	json_t *row;
+	list_foreach(rows, row)
+		if (!ledger_parse_member(row, column)) {
 			err_set(e, "%s/grades.db is damaged: the column \"%s\" is not JSON; restore a backup", l->folder, column);
 			json_decref(rows);
 			return NULL;
@@ -56,7 +57,7 @@ json_t *ledger_facts(const struct ledger *l, const char *kind, struct err *e)
 		"), value) AS value FROM facts LEFT JOIN runs ON runs.id = run WHERE kind = ?1 AND value NOT NULL "
 		"ORDER BY facts.recorded, facts.rowid", SQL_TEXTS(kind), e), "value", e);
 	json_t *facts = rows ? json_object() : NULL, *row;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+	list_foreach(rows, row)
 		json_object_set_nocheck(facts, json_text(row, "key"), json_get(row, "value"));
 	json_decref(rows);
 	return facts;
@@ -98,7 +99,7 @@ static int keep_replays(const struct ledger *l, struct arena *a, const json_t *e
 	const char *hash, struct err *e)
 {
 	const json_t *result;
-	for (size_t i = 0; (result = json_array_get(results, i)); i++)
+	list_foreach(results, result)
 		for (size_t k = 0; k < ARRAY_LEN(replay_places) && !record_has(result, "verdict", "passed"); k++) {
 			const char *file = arena_printf(a, "%s-%s.html", json_text(entry, "lab"), json_text(result, "test"));
 			const char *from = arena_printf(a, "%s/%s/%s/%s", l->folder, replay_places[k], json_text(entry, "who"),

@@ -62,7 +62,7 @@ int64_t grade_run_number(const struct ledger *l)
 {
 	json_t *rows = gradebook_select(l->book, "SELECT number FROM runs WHERE id = ?1", SQL_TEXTS(l->run),
 		IGNORED_ERROR);
-	int64_t number = json_get_int(json_array_get(rows, 0), "number", 0);
+	int64_t number = record_int(json_array_get(rows, 0), "number");
 	json_decref(rows);
 	return number;
 }
@@ -83,8 +83,8 @@ static void mark_undone(json_t *runs)
 		const json_t *targets = json_get(json_get(run, "inputs"), "undo");
 		json_object_set(run, "undone_by", by);
 		for (size_t k = 0; !by && json_is_string(json_array_get(targets, k)); k++)
-			json_object_set_new(undone_by, json_string_value(json_array_get(targets, k)),
-				json_integer(json_get_int(run, "number", 0)));
+			record_set_int(undone_by, list_text(targets, k),
+				record_int(run, "number"));
 	}
 	json_decref(undone_by);
 }
@@ -112,9 +112,9 @@ int grade_run_rewrite(const struct ledger *l, const json_t *run, struct err *e)
 json_t *grade_runs_to_undo(const json_t *runs, int64_t number, struct err *e)
 {
 	const json_t *run;
-	for (size_t i = 0; (run = json_array_get(runs, i)) && json_get_int(run, "number", 0) != number;)
+	for (size_t i = 0; (run = json_array_get(runs, i)) && record_int(run, "number") != number;)
 		i++;
-	long long by = json_get_int(run, "undone_by", 0);
+	long long by = record_int(run, "undone_by");
 	if (!run) {
 		err_set(e, "there is no run %lld; --runs lists them", (long long)number);
 	} else if (json_get(run, "undone_by")) {

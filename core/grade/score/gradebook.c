@@ -315,7 +315,7 @@ struct grade *grades_from_rows(const json_t *rows, const char *who, const char *
 			.test = copy_of(a, r, "test"), .points = points, .earned = points,
 			.of = record_number(r, "possible"), .verdict = copy_of(a, r, "verdict"),
 			.rule = copy_of(a, r, "rule"), .seen = copy_of(a, r, "seen"), .next = copy_of(a, r, "next"),
-			.seeds = json_get_int(r, "seeds", 0), .passed = json_get_int(r, "passed", 0),
+			.seeds = record_int(r, "seeds"), .passed = record_int(r, "passed"),
 			.seconds = record_number(r, "seconds"), .details = copy_of(a, r, "details") };
 	}
 	return g;
@@ -406,7 +406,7 @@ json_t *gradebook_identities(struct gradebook *g, struct err *e)
 	json_t *rows = gradebook_select(g, "SELECT who, identity FROM (SELECT who FROM attempts UNION "
 		"SELECT who FROM submissions) LEFT JOIN submissions USING(who) WHERE who NOT NULL ORDER BY who", NULL, 0, e);
 	json_t *all = rows ? json_object() : NULL, *row;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
+	list_foreach(rows, row) {
 		const char *who = json_text(row, "who");
 		json_t *identity = json_loads(json_text(row, "identity"), 0, NULL);
 		if (!identity) {

@@ -167,9 +167,9 @@ static json_t *holders_by_hash(struct arena *a, const json_t *entries)
 	json_t *holders = json_object(), *entry, *note;
 	const char *id;
 	json_object_foreach((json_t *)(uintptr_t)entries, id, entry)
-		for (size_t i = 0; (note = record_element(entry, "notes", i)); i++) {
+		list_foreach(json_get(entry, "notes"), note) {
 			const char *text = json_text(note, "text");
-			if (json_get_int(note, "kind", 0) == NOTE_FILE && strlen(text) > HASH_DIGITS)
+			if (record_int(note, "kind") == NOTE_FILE && strlen(text) > HASH_DIGITS)
 				json_object_set_nocheck(member(holders, arena_copy(a, (struct slice){ text, HASH_DIGITS }).s), id,
 					note);
 		}
@@ -221,7 +221,7 @@ static void describe_group(json_t *sentences, const json_t *group, const json_t 
 		struct buf all = BUF_EMPTY;
 		buf_printf(&all, "%s%s%s", json_text(sentences, id), json_get(sentences, id) ? "; " : "",
 			buf_cstr(&text));
-		json_object_set_new(sentences, id, json_string_nocheck(buf_cstr(&all)));
+		record_set_text(sentences, id, buf_cstr(&all));
 		buf_done(&all);
 	}
 	buf_done(&text);

@@ -55,7 +55,7 @@ static int check_tool(const struct grading *g, const char *image, const char *pr
 
 static const char *program_of(const struct workspace *w, const char *lab, const char *key)
 {
-	return json_string_value(json_array_get(words_of(w, lab, key), 0));
+	return list_text(words_of(w, lab, key), 0);
 }
 
 /* make and scripts can build any language. The sources then decide, and the lab's own folder comes first. */
@@ -207,7 +207,7 @@ static int check_mounts(struct intake *in, const json_t *run, struct err *e)
 {
 	size_t n = strlen(in->root);
 	for (size_t i = 0; i < json_array_size(run); i++) {
-		const char *word = json_string_value(json_array_get(run, i));
+		const char *word = list_text(run, i);
 		char *real = realpath(*word == '/' ? word : intake_path(in, word), NULL);
 		bool allowed = !real || path_through(real, "usr bin") == 4 ||
 			(strncmp(real, in->root, n) == 0 && (real[n] == '/' || (!real[n] && *word != '/')));
@@ -272,7 +272,7 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 	if (fill_cache) /* a failure only costs time */
 		lab_build_run(g, &in->arena, w->root, fill_cache, "/dev/null", output, IGNORED_ERROR);
 	const json_t *run = words_of(w, in->lab, "run");
-	const char *program = json_string_value(json_array_get(run, 0));
+	const char *program = list_text(run, 0);
 	if (restore_own_files(in, w, e) != 0 || (g->box == BOX_DOCKER && check_mounts(in, run, e) != 0))
 		return -1;
 	return strchr(program, '/') ? check_program(program, w->root, e) : 0;

@@ -269,7 +269,7 @@ static const char *scenario_to_repeat(const struct test_runner *r, const struct 
 /* For the student's own workspace. */
 static const char *command_to_repeat(const struct test_runner *r, const struct test *t, const json_t *run)
 {
-	struct file_list words = test_command(r, t, json_get_int(run, "seed", 0), scenario_to_repeat(r, t));
+	struct file_list words = test_command(r, t, record_int(run, "seed"), scenario_to_repeat(r, t));
 	struct buf text = BUF_EMPTY;
 	for (size_t i = 0; i < words.n; i++) {
 		buf_str(&text, i ? " " : "");
@@ -332,7 +332,7 @@ static const char *details_of(const struct test_runner *r, const struct test *t,
 	json_object_set_new(details, "lesson", cited_rule(r, cited));
 	json_object_set_new(details, "command", json_string(command_to_repeat(r, t, run)));
 	for (size_t i = 0; i < json_array_size(notices); i++)
-		buf_printf(&text, "%s%s", i ? "\n" : "", json_string_value(json_array_get(notices, i)));
+		buf_printf(&text, "%s%s", i ? "\n" : "", list_text(notices, i));
 	if (is_hidden(r->job, t))
 		keys_add(details, "hidden");
 	json_object_set_new(details, "warnings", json_string(buf_cstr(&text)));
@@ -401,8 +401,8 @@ static int describe_failure(const struct test_runner *r, const struct test *t, c
  * CPU time for very few events. Neither measure grows with the machine's load. */
 static bool has_spun(const json_t *run)
 {
-	int64_t usual_ms = SPIN_MIN_MS + SPIN_MS_PER_EVENT * json_get_int(run, "events", 0);
-	return json_get_int(run, "cpu_ns", 0) > usual_ms * NS_PER_MS && json_get_int(run, "virtual_ns", 0) >= NS_PER_S;
+	int64_t usual_ms = SPIN_MIN_MS + SPIN_MS_PER_EVENT * record_int(run, "events");
+	return record_int(run, "cpu_ns") > usual_ms * NS_PER_MS && record_int(run, "virtual_ns") >= NS_PER_S;
 }
 
 /* A node that only reaches the run's real-time limit is slow, and still gets its other tests. */
@@ -412,7 +412,7 @@ static int64_t time_hung(const json_t *run, const char *verdict)
 		return 0;
 	if (record_is(run, "timed_out"))
 		return TIMEOUT_S * NS_PER_S;
-	return has_spun(run) ? json_get_int(run, "cpu_ns", 0) : 0;
+	return has_spun(run) ? record_int(run, "cpu_ns") : 0;
 }
 
 static bool is_unsafe(const json_t *run)
@@ -445,13 +445,14 @@ static int count_runs(struct test_runner *r, const json_t *report, struct grade 
 {
 	json_t *runs = json_get(test_of(report), "runs"), *run = NULL;
 	const char *verdict = "";
-	for (size_t i = 0; i < json_array_size(runs); i++) {
-		run = json_array_get(runs, i);
+	json_t *listed;
+	list_foreach(runs, listed) {
+		run = listed;
 		verdict = json_text(run, "verdict");
 		if (flag_unconfirmed(r, run, e) != 0)
 			return -1;
 		x->seeds++;
-		x->seconds += (double)json_get_int(run, "real_ns", 0) / 1e9;
+		x->seconds += (double)record_int(run, "real_ns") / 1e9;
 		if (strcmp(verdict, "passed") == 0)
 			x->passed++;
 		else

@@ -62,9 +62,9 @@ static struct submission_time time_of(struct semester *t, const struct attempt *
 	const json_t *record = json_object_size(a->given) ? a->given : a->time, *late = json_get(record, "canvas_late");
 	const char *source = json_text(record, "source");
 	if (json_get(record, "seconds"))
-		return (struct submission_time){ TIME_SECONDS_LATE, json_get_int(record, "seconds", 0), source };
+		return (struct submission_time){ TIME_SECONDS_LATE, record_int(record, "seconds"), source };
 	if (json_get(record, "days"))
-		return (struct submission_time){ TIME_DAYS_LATE, json_get_int(record, "days", 0), source };
+		return (struct submission_time){ TIME_DAYS_LATE, record_int(record, "days"), source };
 	if (late)
 		return (struct submission_time){ .kind = json_is_true(late) ? TIME_CANVAS_LATE : TIME_CANVAS_ON_TIME };
 	int64_t at_s = read_instant(t, record, "submitted", source, a->who);
@@ -148,7 +148,7 @@ static void take_dates(struct semester *t, size_t lab, struct student *s, const 
 		in->platform_due = (struct platform_due){ source, json_text(dates, "due"), own_s, own_s };
 	else if (!own_s && json_get(dates, MOODLE_DELAY) && t->course->zone)
 		in->platform_due = due_from_delay(lateness_worksheet_time(t, dates, "submitted"),
-			json_get_int(dates, MOODLE_DELAY, 0));
+			record_int(dates, MOODLE_DELAY));
 }
 
 /* Each delay in Moodle's worksheet narrows down the class's date. Rows of an older worksheet may disagree. */
@@ -156,7 +156,7 @@ static void narrow_class_date(struct semester *t, size_t lab)
 {
 	struct platform_due all = { TIME_MOODLE, "", 0, INT64_MAX };
 	for (int pass = 0; pass < 2; pass++)
-		for (struct student *s = t->student; s < t->student + t->students_n; s++) {
+		students_foreach(t, s) {
 			struct platform_due *own = &s->lab[lab].platform_due;
 			if (!own->source || *own->text || own->earliest_s > all.latest_s || own->latest_s < all.earliest_s)
 				continue;
@@ -172,14 +172,14 @@ static const char *extension_from_times(const struct student_lab *s)
 	const char *due = "";
 	const json_t *entry;
 	for (size_t i = 0; i < s->attempts_n; i++)
-		for (size_t k = 0; (entry = json_array_get(s->attempt[i]->entries, k)); k++)
+		list_foreach(s->attempt[i]->entries, entry)
 			due = json_get_string(json_get(entry, "facts"), "due", due);
 	return due;
 }
 
 static void take_platform_dates(struct semester *t, size_t lab)
 {
-	for (struct student *s = t->student; s < t->student + t->students_n; s++) {
+	students_foreach(t, s) {
 		const struct student_lab *in = &s->lab[lab];
 		take_dates(t, lab, s, in->roster_row, json_get(in->roster_row, "moodle_id") ? TIME_MOODLE : TIME_CANVAS);
 		take_dates(t, lab, s, semester_own(t, json_pack("{s:s}", "extension", extension_from_times(in))), TIME_CANVAS);
@@ -236,7 +236,7 @@ int lateness_resolve(struct semester *t, struct err *e)
 static bool slip_days_are_wasted(const struct student_lab *s, const struct attempt *a, const json_t *late)
 {
 	bool earned_nothing = a->possible > 0 && student_earned(s, a) == 0;
-	return json_get_int(late, "slip_days", 0) &&
+	return record_int(late, "slip_days") &&
 		(earned_nothing || record_number(late, "kept") == 0 || adjustment_of(s, "score"));
 }
 
@@ -310,7 +310,7 @@ bool lateness_is_forgiven(const struct semester *t, const struct student_lab *s,
 		return false;
 	if (adjustment_of(s, "waiver") || !s->late || !t->course)
 		return adjustment_of(s, "waiver") || s->has_late_days;
-	if (json_get_int(s->late, "extended_s", 0) - MINUTE_S >= due_s)
+	if (record_int(s->late, "extended_s") - MINUTE_S >= due_s)
 		return true;
 	const struct late_policy *p = &t->lab[a->lab].assignment->late;
 	bool has_time = a->submitted.kind != TIME_UNKNOWN && a->submitted.source;
@@ -326,7 +326,7 @@ bool lateness_would_change(struct semester *t, const struct student_lab *s, cons
 	if (*a->problem || (!t->lab[a->lab].assignment->best_attempt && attempt_is_later(s->counted, a)))
 		return false;
 	return late_share(late) != late_share(ours) ||
-		json_get_int(late, "slip_days", 0) != json_get_int(ours, "slip_days", 0);
+		record_int(late, "slip_days") != record_int(ours, "slip_days");
 }
 
 /* Moving the due date has the effect of moving the attempts the other way. The nearest date of a range decides. */
@@ -334,7 +334,7 @@ int64_t lateness_date_difference(struct semester *t, const struct student_lab *s
 {
 	int64_t ours_s = t->lab[s->counted->lab].assignment->due.at_s / MINUTE_S * MINUTE_S;
 	int64_t later_s = MIN(MAX(ours_s, due->earliest_s), due->latest_s) / MINUTE_S * MINUTE_S - ours_s;
-	if (!due->earliest_s || (later_s < 0 && json_get_int(s->late, "extended_s", 0)))
+	if (!due->earliest_s || (later_s < 0 && record_int(s->late, "extended_s")))
 		return 0;
 	for (size_t i = 0; later_s && i < s->attempts_n; i++) {
 		struct attempt moved = *s->attempt[i];
@@ -364,7 +364,7 @@ void lateness_warn(struct semester *t)
 		bool has_only_marks = false, is_addressed = false; /* by the instructor's times, or by a hold */
 		if (!t->lab[lab].named || !late_policy_deducts(&t->lab[lab].assignment->late))
 			continue;
-		for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+		attempts_foreach(t, a) {
 			if (a->lab != lab)
 				continue;
 			has_only_marks |= a->submitted.kind == TIME_CANVAS_ON_TIME && a->current;

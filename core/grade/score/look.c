@@ -4,6 +4,7 @@
 
 #include "lab_folder.h"
 #include "locate.h"
+#include "records.h"
 #include "registry.h"
 #include "workspace.h"
 
@@ -112,13 +113,13 @@ struct pairs {
 static void add_partner(const struct pairs *p, const char *who, const char *partner, int percent)
 {
 	const char *other = json_text(json_get(p->entries, partner), "who");
-	int64_t n = json_get_int(p->counts, who, 0);
+	int64_t n = record_int(p->counts, who);
 	if (n > PARTNERS_SHOWN)
 		return;
 	const char *before = json_get_string(p->sentences, who, "shares code with");
 	json_object_set_new(p->sentences, who, n == PARTNERS_SHOWN ? json_sprintf("%s and others", before) :
 		json_sprintf("%s%s %s (%d%%)", before, n ? "," : "", other, percent));
-	json_object_set_new(p->counts, who, json_integer(n + 1));
+	record_set_int(p->counts, who, n + 1);
 }
 
 static void add_pair(void *ctx, const char *a, const char *b, int percent)

@@ -75,7 +75,7 @@ static int find_labs(struct semester *t, struct err *e)
 	json_t *adjustments = semester_facts(t, "adjustments", e);
 	const char *name;
 	int rc = adjustments ? 0 : -1;
-	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
+	list_foreach(t->entries, value)
 		keys_add(names, json_text(value, "lab"));
 	json_object_foreach(adjustments, name, value)
 		if (json_array_size(json_get(value, "rows")))
@@ -149,7 +149,7 @@ static void mark_entries(struct semester *t)
 		json_t *entry = json_array_get(t->entries, i);
 		const char *who = json_text(entry, "who"), *lab = json_text(entry, "lab");
 		const char *key = semester_printf(t, "%s/%s", lab, who);
-		json_object_set_new(entry, "position", json_integer((json_int_t)i));
+		record_set_int(entry, "position", (json_int_t)i);
 		if (json_get(seen, key))
 			continue;
 		keys_add(seen, key);

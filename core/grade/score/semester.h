@@ -150,6 +150,10 @@ struct semester {
 	size_t attempts_n;
 };
 
+/* Loops that declare a pointer to each of the term's students, or attempts. */
+#define students_foreach(t, s) for (struct student *s = (t)->student; s < (t)->student + (t)->students_n; s++)
+#define attempts_foreach(t, a) for (struct attempt *a = (t)->attempt; a < (t)->attempt + (t)->attempts_n; a++)
+
 /* An unopened term for all labs of the same ledger, which stores no names. The caller frees its warnings. */
 struct semester semester_quiet_copy(const struct semester *);
 /* semester_done is needed after an error too. */
@@ -162,6 +166,8 @@ json_t *semester_own(struct semester *, json_t *);
 /* An empty object or array, which the term owns. */
 json_t *semester_object(struct semester *);
 json_t *semester_array(struct semester *);
+/* gradebook_select, which the term owns. */
+#define semester_select(t, ...) semester_own(t, gradebook_select((t)->ledger.book, __VA_ARGS__))
 /* ledger_facts, which the term owns. NULL and an error. */
 json_t *semester_facts(struct semester *, const char *kind, struct err *);
 /* labs_n if the term has no such lab. */

@@ -9,11 +9,6 @@
 #include "semester_update.h"
 #include "timestamp.h"
 
-static const json_t *fact(const struct attempt *a, const char *key)
-{
-	return entry_fact(a->entry, key);
-}
-
 static int64_t seconds_of(const json_t *record)
 {
 	return timestamp_seconds(record, "submitted");
@@ -24,11 +19,11 @@ static int64_t last_preferred(const struct attempt *a, const struct attempt *oth
 {
 	const json_t *entry, *listed;
 	int64_t position = 0;
-	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++) {
+	list_foreach(a->entries, entry) {
 		const json_t *history = json_get(entry_fact(entry, "identity"), "history");
-		for (size_t k = 0; (listed = json_array_get(history, k)); k++)
+		list_foreach(history, listed)
 			if (seconds_of(listed) == seconds_of(other->time))
-				position = json_get_int(entry, "position", 0);
+				position = record_int(entry, "position");
 	}
 	return position;
 }
@@ -77,8 +72,8 @@ static uint64_t code_hash(const struct attempt *a)
 {
 	uint64_t sum = 0;
 	const json_t *note;
-	for (size_t i = 0; (note = record_element(a->entry, "notes", i)); i++)
-		if (json_get_int(note, "kind", 0) == NOTE_FILE)
+	list_foreach(json_get(a->entry, "notes"), note)
+		if (record_int(note, "kind") == NOTE_FILE)
 			sum += hash_bytes(0, json_text(note, "text"), strlen(json_text(note, "text")));
 	return sum;
 }
@@ -143,7 +138,7 @@ static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
 	json_t *facts = json_get(entry, "facts"), *identity = json_get(facts, "identity");
 	struct attempt a = { .lab = lab, .entry = entry, .who = json_text(entry, "who"),
 		.problem = json_text(entry, "problem"), .identity = identity, .time = json_get(facts, "time"),
-		.people = json_get(json_get(facts, "people") ? facts : identity, "people"), .given = json_get(facts, "given"),
+		.people = entry_people(entry), .given = json_get(facts, "given"),
 		.current = json_get(entry, "current") };
 	a.stale = !*a.problem &&
 		!strstr(json_text(entry, "digest"), assignment_digest(t->lab[lab].rubric, t->lab[lab].name));
@@ -165,7 +160,7 @@ static bool has_worksheet_time(const struct attempt *a)
 /* A worksheet from an earlier run, or from another download, says nothing about these files. */
 static bool has_own_time(const struct attempt *a)
 {
-	return has_worksheet_time(a) ? !fact(a, "remembered") && !a->other_worksheet : seconds_of(a->time) != 0;
+	return has_worksheet_time(a) ? !entry_fact(a->entry, "remembered") && !a->other_worksheet : seconds_of(a->time) != 0;
 }
 
 static bool times_agree(const struct attempt *old, const struct attempt *next)
@@ -201,9 +196,7 @@ static json_t *related_list(struct semester *t, json_t *related, const struct at
 {
 	const char *key = index ? semester_printf(t, "%zu %zu", a->lab, a->member[index - 1]) :
 		semester_printf(t, "%zu/%s", a->lab, a->who);
-	if (!json_get(related, key))
-		json_object_set_new_nocheck(related, key, json_array());
-	return json_get(related, key);
+	return record_list(related, key);
 }
 
 static bool is_retried(const struct attempt *old, const struct attempt *next)
@@ -230,8 +223,9 @@ static struct attempt *find_related(struct semester *t, json_t *related, const s
 	struct attempt *found = NULL;
 	for (size_t k = 0; k <= next->members_n; k++) {
 		const json_t *list = related_list(t, related, next, k);
-		for (size_t i = 0; i < json_array_size(list); i++) {
-			struct attempt *old = &t->attempt[json_integer_value(json_array_get(list, i))];
+		json_t *listed;
+		list_foreach(list, listed) {
+			struct attempt *old = &t->attempt[json_integer_value(listed)];
 			if (!old->dropped && (!found || old > found) && fits(old, next))
 				found = old;
 		}
@@ -249,7 +243,7 @@ static void inherit_from_same(struct attempt *next, const struct attempt *old, c
 		next->given = old->given;
 	if (!has_own_time(next) && seconds_of(old->time))
 		next->time = old->time;
-	bool lacks_owner = fact(next, "remembered") || json_get(json_array_get(next->people, 0), "unmatched");
+	bool lacks_owner = entry_fact(next->entry, "remembered") || json_get(json_array_get(next->people, 0), "unmatched");
 	if (lacks_owner && old->people != json_get(old->identity, "people") && same_submitters(old, next)) {
 		next->people = old->people;
 		next->member = old->member;
@@ -303,12 +297,12 @@ const struct attempt *attempt_expected(const struct student_lab *s, const struct
 		if (record_has(last->entry, "source", json_text(a->entry, "source")))
 			repeated = last;
 	}
-	return repeated && repeated != last && times_agree(last, a) && !fact(a, "given") ? repeated : a;
+	return repeated && repeated != last && times_agree(last, a) && !entry_fact(a->entry, "given") ? repeated : a;
 }
 
 static void give_to_members(struct semester *t, struct attempt *a)
 {
-	json_object_set_new_nocheck(t->lab[a->lab].latest, a->who, json_integer(a - t->attempt));
+	record_set_int(t->lab[a->lab].latest, a->who, a - t->attempt);
 	for (size_t i = 0; i < a->members_n; i++) {
 		struct student_lab *s = &t->student[a->member[i]].lab[a->lab];
 		s->attempt = (struct attempt **)arena_room(&t->arena, (void *)s->attempt, s->attempts_n, &s->attempts_cap,
@@ -321,26 +315,26 @@ static void give_to_members(struct semester *t, struct attempt *a)
 /* A shard's run has entries for the whole download too. */
 static bool download_had(struct semester *t, const json_t *entry, const char *who)
 {
-	return json_array_size(semester_own(t, gradebook_select(t->ledger.book, "SELECT 1 FROM ledger WHERE who = ?1 AND "
-		"lab = ?2 AND run = ?3", SQL_TEXTS(who, json_text(entry, "lab"), json_text(entry, "run")), IGNORED_ERROR)));
+	return json_array_size(semester_select(t, "SELECT 1 FROM ledger WHERE who = ?1 AND "
+		"lab = ?2 AND run = ?3", SQL_TEXTS(who, json_text(entry, "lab"), json_text(entry, "run")), IGNORED_ERROR));
 }
 
 /* A name has left a download of plain folders, and its files have appeared there under another name. */
 static void find_renamed_work(struct semester *t)
 {
 	json_t *by_code = semester_object(t);
-	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+	attempts_foreach(t, a) {
 		if (a->dropped || a->time || json_get(a->identity, "canvas") || !code_hash(a))
 			continue;
 		const char *key = semester_printf(t, "%zu %llx", a->lab, (unsigned long long)code_hash(a));
 		const json_t *first = attempt_first_entry(a);
 		struct attempt *old = &t->attempt[json_get_int(by_code, key, a - t->attempt)];
-		if (json_get_int(old->entry, "position", 0) < json_get_int(first, "position", 0) &&
+		if (record_int(old->entry, "position") < record_int(first, "position") &&
 		    records_agree(old->entry, first, "source") && !download_had(t, first, old->who)) {
 			old->new_name = a;
 			a->old_name = old;
 		}
-		json_object_set_new(by_code, key, json_integer(a - t->attempt));
+		record_set_int(by_code, key, a - t->attempt);
 	}
 }
 
@@ -350,17 +344,17 @@ void semester_attempts_find(struct semester *t)
 	t->attempt = arena_alloc(&t->arena, (json_array_size(t->entries) + 1) * sizeof *t->attempt);
 	student_joins_prepare(t);
 	add_rosters(t); /* first, because a row links IDs that no submission has together */
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+	list_foreach(t->entries, entry) {
 		size_t lab = semester_lab_named(t, json_text(entry, "lab"));
 		if (lab < t->labs_n)
 			add_entry(t, related, entry, lab);
 	}
-	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+	attempts_foreach(t, a)
 		if (!a->dropped)
 			give_to_members(t, a);
 	find_renamed_work(t);
 	semester_teams_find(t);
-	for (struct student *s = t->student; s < t->student + t->students_n; s++)
+	students_foreach(t, s)
 		for (size_t lab = 0; lab < t->labs_n; lab++)
 			json_object_update(s->person, s->lab[lab].roster_row);
 	student_joins_finish(t);

@@ -31,7 +31,7 @@ static json_t *combined_copy(const json_t *first, const json_t *second, bool own
 {
 	json_t *rows = json_array(), *columns = json_object(), *row;
 	struct person_index index = person_index_new();
-	for (size_t i = 0; (row = json_array_get(first, i)); i++) {
+	list_foreach(first, row) {
 		json_array_append_new(rows, json_copy(row));
 		json_object_update(columns, row);
 		person_index_put(&index, PERSON_NONE, row);
@@ -73,12 +73,13 @@ static json_t *general_rows(struct semester *t, const json_t *roster, bool is_su
 {
 	static const char *const ids[] = { "canvas_id", "email", "number", "login", "github", "identifier" };
 	json_t *rows = semester_array(t);
-	for (size_t i = 0; i < json_array_size(roster); i++) {
-		json_t *row = person_general(json_array_get(roster, i));
+	json_t *listed;
+	list_foreach(roster, listed) {
+		json_t *row = person_general(listed);
 		bool has_id = false;
 		if (is_summary) {
 			json_object_del(row, "group");
-			copy_scores(row, json_array_get(roster, i));
+			copy_scores(row, listed);
 		}
 		for (size_t k = 0; k < ARRAY_LEN(ids); k++)
 			has_id |= json_get(row, ids[k]) != NULL;
@@ -103,10 +104,10 @@ static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 {
 	json_t *by_participant = json_object(), *row;
 	bool lacks = false, adds = false;
-	for (size_t i = 0; (row = json_array_get(stored, i)); i++)
+	list_foreach(stored, row)
 		if (json_get(row, "moodle_id"))
 			json_object_set(by_participant, person_get(row, "moodle_id"), row);
-	for (size_t i = 0; (row = json_array_get(roster, i)); i++) {
+	list_foreach(roster, row) {
 		int64_t known_s = timestamp_seconds(json_get(by_participant, person_get(row, "moodle_id")), "submitted");
 		adds |= timestamp_seconds(row, "submitted") > known_s;
 		lacks |= timestamp_seconds(row, "submitted") < known_s && !json_get(row, UNREADABLE_TIME);
@@ -203,11 +204,11 @@ static bool is_of(const json_t *entry, const struct semester_lab *lab)
 static json_t *identities_of(const struct semester *t, const struct semester_lab *lab)
 {
 	json_t *identities = json_object(), *entry;
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+	list_foreach(t->entries, entry) {
 		if (!is_of(entry, lab) || !json_get(entry, "last"))
 			continue;
 		json_t *identity = json_deep_copy(entry_fact(entry, "identity"));
-		json_object_set_new(identity, "signature", json_integer((json_int_t)identity_signature(identity)));
+		record_set_int(identity, "signature", (json_int_t)identity_signature(identity));
 		if (lab->roster)
 			student_joins_complete(t, identity);
 		if (!json_get(entry, "current"))
@@ -223,7 +224,7 @@ static json_t *identities_of(const struct semester *t, const struct semester_lab
 static int complete_entry(struct semester *t, json_t *entry, const json_t *matched, struct err *e)
 {
 	json_t *facts = json_get(entry, "facts");
-	if ((json_int_t)identity_signature(json_get(facts, "identity")) != json_get_int(matched, "signature", 0))
+	if ((json_int_t)identity_signature(json_get(facts, "identity")) != record_int(matched, "signature"))
 		return 0; /* a namesake's, from a merged folder */
 	if (!is_settled(entry)) {
 		json_object_set(facts, "people", json_get(matched, "people"));
@@ -246,7 +247,7 @@ static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json
 	attempts_warn(identities, warnings);
 	const char *prefix = t->course || t->labs_n > 1 ? semester_printf(t, "%s: ", lab->name) : "";
 	for (size_t i = 0; lab->named && i < json_array_size(warnings); i++)
-		warning_add(t->warnings, "%s%s", prefix, json_string_value(json_array_get(warnings, i)));
+		warning_add(t->warnings, "%s%s", prefix, list_text(warnings, i));
 	for (size_t i = 0; lab->roster && rc == 0 && (entry = json_array_get(t->entries, i)); i++)
 		if (is_of(entry, lab))
 			rc = complete_entry(t, entry, json_get(identities, json_text(entry, "who")), e);

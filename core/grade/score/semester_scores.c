@@ -20,7 +20,7 @@ double late_share(const json_t *late)
 
 bool late_has_cost(const json_t *late)
 {
-	return late_share(late) < 1 || json_get_int(late, "slip_days", 0);
+	return late_share(late) < 1 || record_int(late, "slip_days");
 }
 
 int semester_entry_results(struct semester *t, size_t lab, const json_t *entry, const json_t *regrades, struct arena *a,
@@ -95,7 +95,7 @@ static bool is_duplicate(const struct attempt *a)
 
 static bool was_graded_after(const struct attempt *a, const struct attempt *other)
 {
-	return json_get_int(a->entry, "position", 0) > json_get_int(other->entry, "position", 0);
+	return record_int(a->entry, "position") > record_int(other->entry, "position");
 }
 
 static int64_t due_s(const struct semester *t, size_t lab)
@@ -131,7 +131,7 @@ static bool replaces_counted(const struct semester *t, const struct student_lab 
 		grade_round(student_earned(s, old) * late_share(s->late));
 	if (!best_counts(t, a->lab))
 		return must_improve(t, s, a) ? a->stale || gain > 0 : attempt_is_later(a, old);
-	int64_t cost = json_get_int(late, "slip_days", 0) - json_get_int(s->late, "slip_days", 0);
+	int64_t cost = record_int(late, "slip_days") - record_int(s->late, "slip_days");
 	return a->stale != old->stale ? old->stale : gain != 0 ? gain > 0 : cost ? cost < 0 : attempt_is_later(a, old);
 }
 
@@ -174,7 +174,7 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 	if (absence_prevents_score(t, lab, s))
 		return;
 	choose_attempt(t, s);
-	student->slip_days_used += s->excuse ? 0 : json_get_int(s->late, "slip_days", 0);
+	student->slip_days_used += s->excuse ? 0 : record_int(s->late, "slip_days");
 	bool valid = s->counted && !s->counted->stale;
 	if (adjustment_of(s, "score") || (valid && is_chosen(s, s->counted)))
 		s->ungraded = NULL;
@@ -209,10 +209,10 @@ int semester_scores_compute(struct semester *t, struct err *e)
 {
 	size_t by_due[SEMESTER_LABS_MAX] = { 0 };
 	absences_find(t);
-	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+	attempts_foreach(t, a)
 		if (sum_attempt(t, a, NULL, &a->earned, e) != 0)
 			return -1;
-	for (struct student *s = t->student; s < t->student + t->students_n; s++)
+	students_foreach(t, s)
 		for (size_t lab = 0; lab < t->labs_n; lab++)
 			if (sum_regraded(t, &s->lab[lab], e) != 0)
 				return -1;
@@ -303,7 +303,7 @@ static void warn_of_different_tests(struct semester *t, size_t lab)
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct attempt *a = t->student[i].lab[lab].counted;
 		if (a && (setup = json_get_string(a->entry, "setup", NULL)))
-			json_object_set_new(students, setup, json_integer(json_get_int(students, setup, 0) + 1));
+			record_set_int(students, setup, record_int(students, setup) + 1);
 	}
 	json_object_foreach(students, setup, n)
 		buf_printf(&list, "%s%lld with %s", list.n ? "; " : "", (long long)json_integer_value(n), setup);

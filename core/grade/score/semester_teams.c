@@ -12,9 +12,7 @@
 /* Maps strings to arrays of positions of attempts. */
 static void index_add(struct semester *t, json_t *index, const char *key, const struct attempt *a)
 {
-	if (!json_get(index, key))
-		json_object_set_new_nocheck(index, key, json_array());
-	json_array_append_new(json_get(index, key), json_integer(a - t->attempt));
+	json_array_append_new(record_list(index, key), json_integer(a - t->attempt));
 }
 
 /* NULL after the last one. */
@@ -101,7 +99,7 @@ static void join_uploads(struct semester *t, size_t student, size_t lab, const j
 static void find_canvas_teams(struct semester *t, size_t lab)
 {
 	json_t *by_upload = semester_object(t);
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+	attempts_foreach(t, a) {
 		const char *upload = is_in_lab(a, lab) ? canvas_upload_of(&t->arena, a->identity) : "";
 		if (*upload)
 			index_add(t, by_upload, upload, a);
@@ -149,7 +147,7 @@ static const char *files_of(struct semester *t, const struct attempt *a)
 
 static void name_teams(struct semester *t, size_t lab, bool groups_are_teams)
 {
-	for (struct student *student = t->student; student < t->student + t->students_n; student++) {
+	students_foreach(t, student) {
 		struct student_lab *s = &student->lab[lab];
 		if (*person_get(s->roster_row, ROSTER_CANVAS_TEAM))
 			s->team = person_get(s->roster_row, ROSTER_CANVAS_TEAM);
@@ -162,7 +160,7 @@ static void name_teams(struct semester *t, size_t lab, bool groups_are_teams)
 static void link_group_copies(struct semester *t, size_t lab, bool groups_are_teams)
 {
 	json_t *by_group = semester_object(t);
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+	attempts_foreach(t, a) {
 		const json_t *submitter = json_array_get(a->people, 0);
 		const char *group = is_in_lab(a, lab) && !a->next_copy ? team_of_row(t, submitter) : NULL;
 		if (group && json_get(submitter, "moodle_id"))
@@ -193,11 +191,11 @@ static bool shares_work(struct semester *t, const struct student_lab *s, const s
 static void join_teams(struct semester *t, size_t lab)
 {
 	json_t *latest = semester_object(t);
-	for (const struct student *student = t->student; student < t->student + t->students_n; student++) {
+	students_foreach(t, student) {
 		const struct student_lab *s = &student->lab[lab];
 		int64_t last = s->team && s->attempts_n ? s->attempt[s->attempts_n - 1] - t->attempt : -1;
 		if (last >= 0 && last > json_get_int(latest, s->team, -1))
-			json_object_set_new_nocheck(latest, s->team, json_integer(last));
+			record_set_int(latest, s->team, last);
 	}
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct student_lab *s = &t->student[i].lab[lab];
@@ -281,7 +279,7 @@ struct student *attempt_teammate(const struct semester *t, const struct attempt 
 
 void semester_teams_share_times(struct semester *t)
 {
-	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+	attempts_foreach(t, a)
 		for (const struct attempt *copy = a->next_copy; copy && copy != a; copy = copy->next_copy)
 			if (!json_object_size(a->given) && json_object_size(copy->given) && !copy->borrowed_time &&
 			    strcmp(copy->who, a->who) != 0)

@@ -37,8 +37,9 @@ static int forget(struct semester *t, const char *lab, const char *kinds, struct
 
 static bool any_row_lacks(const json_t *rows, const char *field)
 {
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		if (!*json_text(json_array_get(rows, i), field))
+	json_t *row;
+	list_foreach(rows, row)
+		if (!*json_text(row, field))
 			return true;
 	return false;
 }
@@ -46,8 +47,9 @@ static bool any_row_lacks(const json_t *rows, const char *field)
 /* Teams and Moodle's worksheet belong to one assignment. */
 static bool is_for_one_lab(const json_t *roster)
 {
-	for (size_t i = 0; i < json_array_size(roster); i++)
-		if (json_get(json_array_get(roster, i), "group") || json_get(json_array_get(roster, i), "moodle_id"))
+	json_t *row;
+	list_foreach(roster, row)
+		if (json_get(row, "group") || json_get(row, "moodle_id"))
 			return true;
 	return false;
 }
@@ -86,7 +88,7 @@ const char *semester_inputs_need_labs(struct semester *t, const struct semester_
 static void reopen_entries(struct semester *t)
 {
 	json_t *entry;
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
+	list_foreach(t->entries, entry)
 		if (record_has(entry, "run", t->ledger.run)) {
 			json_object_set_new(entry, "problem", json_string(GRADING_UNFINISHED));
 			json_object_set_new(entry, "digest", json_string(""));
@@ -137,7 +139,7 @@ static json_t *member_lateness(struct semester *t, const struct attempt *a, size
 	json_t *late;
 	json_object_foreach(of_submission, name, late)
 		if (!student->lab[semester_lab_named(t, name)].counted)
-			s.slip_days -= json_get_int(late, "slip_days", 0);
+			s.slip_days -= record_int(late, "slip_days");
 	s.slip_days = s.slip_days > 0 ? s.slip_days : 0;
 	return lateness_of(t, &s, attempt_expected(&s, a));
 }
@@ -159,7 +161,7 @@ static json_t *interim_lateness(struct semester *t, const struct attempt *a, jso
 json_t *semester_interim_rubric(struct semester *t)
 {
 	json_t *rubric = json_deep_copy(semester_rubric(t)), *all = json_object();
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+	attempts_foreach(t, a) {
 		if (!a->current || !a->members_n)
 			continue;
 		if (t->course && !json_get(all, a->who))

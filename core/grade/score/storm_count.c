@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "records.h"
 #include "rubric.h"
 #include "scenario_test.h"
 
@@ -25,7 +26,7 @@ int storm_count_begin(struct grading *g, struct gradebook *book, int64_t asked, 
 		struct buf text = BUF_EMPTY;
 		buf_printf(&text, "%lld", (long long)storms);
 		rc = gradebook_keep(book, key, &text, e);
-		json_object_set_new(g->storms, (*lab)->id, json_integer(strtoll(buf_cstr(&text), NULL, 10)));
+		record_set_int(g->storms, (*lab)->id, strtoll(buf_cstr(&text), NULL, 10));
 		buf_done(&text);
 		free(key);
 	}

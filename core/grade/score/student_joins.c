@@ -11,11 +11,13 @@
 
 static void add_distinct(json_t *to, const json_t *records)
 {
-	for (size_t i = 0, k; i < json_array_size(records); i++) {
-		for (k = 0; k < json_array_size(to) && !json_equal(json_array_get(to, k), json_array_get(records, i));)
-			k++;
-		if (k == json_array_size(to))
-			json_array_append(to, json_array_get(records, i));
+	json_t *record, *known;
+	list_foreach(records, record) {
+		list_foreach(to, known)
+			if (json_equal(known, record))
+				break;
+		if (!known)
+			json_array_append(to, record);
 	}
 }
 
@@ -56,17 +58,15 @@ static void note_number(struct semester *t, json_t *seen, const char *lab, const
 		return;
 	const char *key = semester_printf(t, "%s %s", lab, person_get(person, "number"));
 	const json_t *other;
-	if (!json_get(seen, key))
-		json_object_set_new_nocheck(seen, key, json_array());
 	bool in_roster = record_has(record_element(seen, key, 0), "source", ROSTER);
-	for (size_t i = 0; (other = record_element(seen, key, i)); i++) {
+	list_foreach(json_get(seen, key), other) {
 		const json_t *record = json_get(other, "person");
 		bool together = record_has(other, "source", source);
 		bool unrelated = !in_roster && !names_share_word(person_get(person, "name"), person_get(record, "name"));
 		if (people_differ_despite_number(person, record) && (together || unrelated))
 			person_index_distrust_number(&t->index, person);
 	}
-	json_array_append_new(json_get(seen, key), json_pack("{s:s, s:O}", "source", source, "person", person));
+	json_array_append_new(record_list(seen, key), json_pack("{s:s, s:O}", "source", source, "person", person));
 }
 
 /* Students type their own numbers. One that two people have in the same download or roster identifies neither, and
@@ -75,14 +75,11 @@ static void distrust_shared_numbers(struct semester *t)
 {
 	json_t *seen = json_object(), *row, *entry;
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++)
-		for (size_t i = 0; (row = json_array_get(lab->roster, i)); i++)
+		list_foreach(lab->roster, row)
 			note_number(t, seen, lab->name, ROSTER, row);
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
-		const json_t *facts = json_get(entry, "facts");
-		for (size_t k = 0; (row = identity_person(json_get(facts, "people") ? facts : json_get(facts, "identity"), k));
-			k++)
+	list_foreach(t->entries, entry)
+		list_foreach(entry_people(entry), row)
 			note_number(t, seen, json_text(entry, "lab"), json_text(entry, "run"), row);
-	}
 	json_decref(seen);
 }
 
@@ -93,8 +90,9 @@ static void add_join(struct semester *t, const json_t *records)
 	size_t at = PERSON_NONE;
 	for (size_t i = 0; i < json_array_size(records) && at == PERSON_NONE; i++)
 		at = person_index_find(&t->index, json_array_get(records, i));
-	for (size_t i = 0; i < json_array_size(records); i++)
-		at = semester_add_to_student(t, at, json_array_get(records, i));
+	json_t *record;
+	list_foreach(records, record)
+		at = semester_add_to_student(t, at, record);
 	person_index_mark_joined(&t->index, at);
 }
 
@@ -106,7 +104,7 @@ void student_joins_prepare(struct semester *t)
 	distrust_shared_numbers(t);
 	json_object_foreach(t->joins, key, join)
 		json_array_insert(joins, 0, join);
-	for (size_t i = 0; (join = json_array_get(joins, i)); i++)
+	list_foreach(joins, join)
 		add_join(t, json_get(join, "records"));
 }
 
@@ -127,7 +125,7 @@ static bool has_record(const json_t *join, const json_t *person)
 {
 	struct person_index index = person_index_new();
 	json_t *record;
-	for (size_t i = 0; (record = record_element(join, "records", i)); i++)
+	list_foreach(json_get(join, "records"), record)
 		person_index_put(&index, PERSON_NONE, record);
 	bool has = person_index_find(&index, person) != PERSON_NONE;
 	person_index_done(&index);
@@ -153,8 +151,9 @@ void student_joins_complete(const struct semester *t, json_t *identity)
 static size_t records_with_address(const struct student *s, const json_t *person)
 {
 	size_t n = 0;
-	for (size_t i = 0; i < json_array_size(s->records); i++)
-		n += strcasecmp(person_login(json_array_get(s->records, i)), person_login(person)) == 0;
+	json_t *record;
+	list_foreach(s->records, record)
+		n += strcasecmp(person_login(record), person_login(person)) == 0;
 	return n;
 }
 
@@ -176,10 +175,10 @@ static void warn_of_new_record(struct semester *t, size_t student, json_t *perso
 void student_joins_warn(struct semester *t)
 {
 	json_t *holders = semester_object(t);
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+	attempts_foreach(t, a)
 		for (size_t i = 0; a->current && i < a->members_n; i++)
 			warn_of_new_record(t, a->member[i], json_array_get(a->people, i));
-	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
+	students_foreach(t, s) {
 		const char *number = person_get(s->person, "number");
 		int64_t first = json_get_int(holders, number, -1);
 		if (first >= 0)
@@ -187,6 +186,6 @@ void student_joins_warn(struct semester *t)
 				"one, use --join %s,%s", semester_student_label(t, &t->student[first]),
 				semester_student_label(t, s), number, student_id(&t->student[first]), student_id(s));
 		else if (is_student_number(number))
-			json_object_set_new_nocheck(holders, number, json_integer(s - t->student));
+			record_set_int(holders, number, s - t->student);
 	}
 }

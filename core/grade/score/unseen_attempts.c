@@ -14,7 +14,7 @@ static bool has_upload(struct semester *t, const struct student_lab *s, const ch
 	for (size_t i = 0; i < s->attempts_n; i++) {
 		const json_t *files = json_get(s->attempt[i]->identity, "files");
 		const char *file;
-		for (size_t k = 0; (file = json_string_value(json_array_get(files, k))); k++)
+		for (size_t k = 0; (file = list_text(files, k)); k++)
 			if (platform_parse_canvas(&t->arena, path_name(file), &name) && strcmp(name.attachment, upload) == 0)
 				return true;
 	}
@@ -30,7 +30,7 @@ static bool was_seen(struct semester *t, const struct student_lab *s, const json
 		    timestamp_seconds(s->attempt[i]->given, "submitted") == timestamp_seconds(listed, "submitted"))
 			return true;
 	for (size_t i = 0; i < json_array_size(uploads); i++)
-		seen += has_upload(t, s, json_string_value(json_array_get(uploads, i)));
+		seen += has_upload(t, s, list_text(uploads, i));
 	return seen && seen == json_array_size(uploads);
 }
 
@@ -58,7 +58,7 @@ const json_t *unseen_attempt_that_could_count(struct semester *t, const struct s
 	json_array_remove(all, 0); /* the check of a push compares Canvas's current attempt (push_doubts.c) */
 	for (size_t i = 0; i < s->attempts_n; i++)
 		json_array_extend(all, json_get(s->attempt[i]->identity, "history"));
-	for (size_t i = 0; (listed = json_array_get(all, i)); i++)
+	list_foreach(all, listed)
 		if (timestamp_seconds(listed, "submitted") > timestamp_seconds(latest, "submitted") &&
 		    could_count(t, s, listed) && !was_seen(t, s, listed))
 			latest = listed;

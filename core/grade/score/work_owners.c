@@ -21,8 +21,9 @@ struct comparison {
 
 static bool has_groups(const json_t *roster)
 {
-	for (size_t i = 0; i < json_array_size(roster); i++)
-		if (json_get(json_array_get(roster, i), "group"))
+	json_t *row;
+	list_foreach(roster, row)
+		if (json_get(row, "group"))
 			return true;
 	return false;
 }
@@ -99,7 +100,7 @@ static bool is_renamed(const struct comparison *c, const struct student_lab *s, 
 			return false;
 		unlisted += are_teammates(c, s, other);
 	}
-	for (size_t i = 0; (row = json_array_get(c->roster, i)); i++) {
+	list_foreach(c->roster, row) {
 		if (strcmp(team_key(c, row), to) != 0)
 			continue;
 		if (!are_teammates(c, s, earlier_work(c, row)))
@@ -146,7 +147,7 @@ static json_t *with_earlier_team(const struct comparison *c, json_t *row)
 static int release_entries(struct semester *t, size_t lab, struct err *e)
 {
 	json_t *entry;
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+	list_foreach(t->entries, entry) {
 		if (!record_has(entry, "lab", t->lab[lab].name))
 			continue;
 		json_object_del(json_get(entry, "facts"), "people");
@@ -160,7 +161,7 @@ static int release_entries(struct semester *t, size_t lab, struct err *e)
 static json_t *restore_teams(const struct comparison *c, struct buf *moved)
 {
 	json_t *kept = json_array(), *row;
-	for (size_t i = 0; (row = json_array_get(c->roster, i)); i++) {
+	list_foreach(c->roster, row) {
 		bool moves = moves_work(c, row);
 		json_array_append_new(kept, moves ? with_earlier_team(c, row) : json_incref(row));
 		if (moves)

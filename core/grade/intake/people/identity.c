@@ -66,7 +66,7 @@ void warnings_remove_repeated(json_t *warnings)
 {
 	json_t *seen = json_object(), *warning;
 	const char *text;
-	for (size_t i = 0; (warning = json_array_get(warnings, i)); i++)
+	list_foreach(warnings, warning)
 		json_object_set_nocheck(seen, json_string_value(warning), warning);
 	json_array_clear(warnings);
 	json_object_foreach(seen, text, warning)
@@ -381,7 +381,7 @@ static int match_submission(const struct matching *m, const char *who, const cha
 	const json_t *identity = json_get(m->identities, who), *files = json_get(identity, "files");
 	int rank = strcmp(who, key) == 0 ? EXACT : strcasecmp(who, key) == 0 ? BY_ID : NO_MATCH;
 	for (size_t i = 0; i < json_array_size(files); i++)
-		if (slice_is(slice_of(json_string_value(json_array_get(files, i))), key))
+		if (slice_is(slice_of(list_text(files, i)), key))
 			return EXACT;
 	for (size_t i = 0; identity_person(identity, i); i++) {
 		const json_t *person = identity_person(identity, i);
@@ -401,7 +401,7 @@ static const char **index_submissions(struct matching *m)
 		const json_t *files = json_get(identity, "files");
 		index_name(&m->names, who, n);
 		for (size_t i = 0; json_is_string(json_array_get(files, i)); i++)
-			index_name(&m->names, json_string_value(json_array_get(files, i)), n);
+			index_name(&m->names, list_text(files, i), n);
 		for (size_t i = 0; identity_person(identity, i); i++)
 			index_person(&m->names, identity_person(identity, i), n);
 		submissions[n++] = who;

@@ -59,7 +59,7 @@ void submission_names_assign(struct class *c, json_t *known)
 	json_object_foreach(known, who, identity) {
 		const char *owner = owner_of(&c->arena, identity);
 		if (*owner && !json_get(by_owner, owner))
-			json_object_set_new_nocheck(by_owner, owner, json_string_nocheck(who));
+			record_set_text(by_owner, owner, who);
 	}
 	for (size_t i = 0; i < c->n; i++) {
 		who = c->one[i].work.who;
@@ -83,7 +83,7 @@ static int add_spelling(struct class *c, json_t *spellings, const char *name, st
 	if (strcmp(other, name) != 0)
 		return err_set(e, "the submissions \"%.100s\" and \"%.100s\" differ only in case, which the output "
 			"folder ignores. Rename one, or put --out on a local disk", other, name);
-	json_object_set_new_nocheck(spellings, lower, json_string_nocheck(name));
+	record_set_text(spellings, lower, name);
 	return 0;
 }
 

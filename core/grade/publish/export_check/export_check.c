@@ -112,8 +112,9 @@ static size_t find_submitters(struct checker *c, const struct pending_entry *ent
 	*students = arena_alloc(c->arena, (earlier_n + json_array_size(entry->people)) * sizeof **students);
 	for (; n < earlier_n; n++)
 		(*students)[n] = earlier->member[n];
-	for (size_t i = 0; i < json_array_size(entry->people); i++) {
-		json_t *person = json_copy(json_array_get(entry->people, i));
+	json_t *listed;
+	list_foreach(entry->people, listed) {
+		json_t *person = json_copy(listed);
 		person_set(person, "scope", entry->lab);
 		(*students)[n++] = person_index_find(&c->term->index, person);
 		json_decref(person);
@@ -204,10 +205,10 @@ static void add_undo_repairs(struct checker *c, struct export_finding *f, const 
 		return;
 	const json_t *runs = semester_own(c->term, grade_runs(&c->term->ledger, c->error)), *run;
 	c->failed |= !runs;
-	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+	list_foreach(runs, run)
 		if (json_get(ids, json_text(run, "id")))
 			add_repair(c, f, f->repairs.n ? "and then" : "If it was the wrong download",
-				arena_printf(c->arena, "--undo %lld", (long long)json_get_int(run, "number", 0)));
+				arena_printf(c->arena, "--undo %lld", record_int(run, "number")));
 }
 
 static struct export_finding new_finding(bool is_expected)

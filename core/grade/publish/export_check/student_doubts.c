@@ -47,7 +47,7 @@ static const char *build_of(const struct attempt *a)
 const char *standard_build(const struct semester *t, size_t lab)
 {
 	const struct attempt *last = NULL;
-	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
+	students_foreach(t, s) {
 		const struct attempt *a = tested_attempt(&s->lab[lab]);
 		if (a && strcmp(build_of(a), gradebook_build()) == 0)
 			return build_of(a);
@@ -94,8 +94,9 @@ static void other_build(struct student_case *c)
 static bool is_starter(const json_t *entry)
 {
 	const json_t *notes = json_get(entry, "notes");
-	for (size_t i = 0; i < json_array_size(notes); i++)
-		if (json_get_int(json_array_get(notes, i), "kind", 0) & NOTE_STARTER)
+	json_t *note;
+	list_foreach(notes, note)
+		if (record_int(note, "kind") & NOTE_STARTER)
 			return true;
 	return false;
 }
@@ -108,7 +109,7 @@ static void starters(struct student_case *c)
 	size_t all = 0, unchanged = 0;
 	if (!a || c->term->untested || !is_starter(a->entry))
 		return;
-	for (size_t i = 0; (entry = json_array_get(c->term->entries, i)); i++)
+	list_foreach(c->term->entries, entry)
 		if (records_agree(entry, a->entry, "lab") &&
 		    records_agree(entry, attempt_first_entry(a), "run")) {
 			all++;
@@ -119,7 +120,7 @@ static void starters(struct student_case *c)
 	note_key(c, format(c, "%s starter %s", c->term->lab[c->lab].name, attempt_id(a)), NULL);
 	c->needed = a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL;
 	c->runs = semester_object(c->term);
-	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
+	list_foreach(a->entries, entry)
 		keys_add(c->runs, json_text(entry, "run"));
 }
 

@@ -17,8 +17,9 @@
 static int describe_folder(const struct ledger *l, const char *name, json_t *folders, struct err *e)
 {
 	json_t *rows = gradebook_select(l->book, "SELECT id FROM runs", NULL, 0, e), *ids = json_object();
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		keys_add(ids, json_text(json_array_get(rows, i), "id"));
+	json_t *row;
+	list_foreach(rows, row)
+		keys_add(ids, json_text(row, "id"));
 	json_array_append_new(folders, json_pack("{s:o, s:o}", "folder", json_string_nocheck(name), "runs", ids));
 	json_decref(rows);
 	return rows ? 0 : -1;
@@ -30,7 +31,7 @@ static int describe_folder(const struct ledger *l, const char *name, json_t *fol
 static int warn_of_old_times(const struct ledger *l, const struct ledger *from, json_t *warnings, struct err *e)
 {
 	json_t *theirs = gradebook_select(from->book, GIVEN_TIMES, NULL, 0, e), *row;
-	for (size_t i = 0; (row = json_array_get(theirs, i)); i++) {
+	list_foreach(theirs, row) {
 		json_t *ours = gradebook_select(l->book, GIVEN_TIMES " AND id = ?1 AND given != ?2",
 			SQL_TEXTS(json_text(row, "id"), json_text(row, "given")), e);
 		if (json_array_size(ours))
@@ -132,8 +133,9 @@ static bool has_run(const json_t *folder, const json_t *run)
 
 static bool alone_has_run(const struct search *s, const json_t *folder, const json_t *run)
 {
-	for (size_t i = 0; i < json_array_size(s->folders); i++)
-		if (has_run(json_array_get(s->folders, i), run) != (json_array_get(s->folders, i) == folder))
+	json_t *other;
+	list_foreach(s->folders, other)
+		if (has_run(other, run) != (other == folder))
 			return false;
 	return true;
 }
@@ -141,9 +143,10 @@ static bool alone_has_run(const struct search *s, const json_t *folder, const js
 static const char *order_key(struct search *s, const json_t *runs)
 {
 	uint64_t hash = 0;
-	for (size_t i = 0; i < json_array_size(runs); i++)
-		hash = hash_bytes(hash, json_text(json_array_get(runs, i), "id"),
-			strlen(json_text(json_array_get(runs, i), "id")));
+	json_t *run;
+	list_foreach(runs, run)
+		hash = hash_bytes(hash, json_text(run, "id"),
+			strlen(json_text(run, "id")));
 	return arena_printf(&s->arena, "%llx", (unsigned long long)hash);
 }
 
@@ -152,7 +155,7 @@ static const char *order_key(struct search *s, const json_t *runs)
 static json_t *reordered(const struct search *s, const json_t *folder, bool last)
 {
 	json_t *early = json_array(), *late = json_array(), *run;
-	for (size_t i = 0; (run = json_array_get(s->runs, i)); i++)
+	list_foreach(s->runs, run)
 		json_array_append((last ? alone_has_run(s, folder, run) : !has_run(folder, run)) ? late : early, run);
 	json_array_extend(early, late);
 	json_decref(late);
@@ -164,7 +167,7 @@ static bool repeats_a_shard(struct search *s, const json_t *folder)
 {
 	const json_t *run;
 	uint64_t hash = 0;
-	for (size_t i = 0; (run = json_array_get(s->runs, i)); i++) {
+	list_foreach(s->runs, run) {
 		if (!alone_has_run(s, folder, run))
 			continue;
 		if (!json_get(json_get(run, "inputs"), "shards"))
@@ -203,8 +206,9 @@ static int try_order(struct search *s, const json_t *order, const json_t *folder
 	int rc = ledger_replay(&t, order, e);
 	if (rc == 0) {
 		const json_t *changes = semester_compute(&t, e) == 0 ? score_changes_find_all(&t, e) : NULL;
-		for (size_t i = 0; i < json_array_size(changes); i++)
-			report(s, &t, json_array_get(changes, i), folder, last);
+		json_t *change;
+		list_foreach(changes, change)
+			report(s, &t, change, folder, last);
 		rc = changes ? 0 : -1;
 		semester_done(&t);
 	}
@@ -235,9 +239,10 @@ static int find_conflicts(const struct semester *like, const json_t *folders, co
 	struct search s = { .like = like, .folders = folders, .runs = json_array(), .tried = json_object(),
 		.disputes = conflicts, .merged = semester_quiet_copy(like) };
 	arena_init(&s.arena);
-	for (size_t i = 0; i < json_array_size(runs); i++)
-		if (grade_run_counts(json_array_get(runs, i)))
-			json_array_append(s.runs, json_array_get(runs, i));
+	json_t *run;
+	list_foreach(runs, run)
+		if (grade_run_counts(run))
+			json_array_append(s.runs, run);
 	bool done = gradebook_run(like->ledger.book, "SAVEPOINT trial", NULL, 0, e) == 0 && try_orders(&s, e) == 0 &&
 		gradebook_run(like->ledger.book, "ROLLBACK TO trial; RELEASE trial", NULL, 0, e) == 0;
 	json_decref(s.runs);
@@ -251,14 +256,14 @@ static int find_conflicts(const struct semester *like, const json_t *folders, co
 static void warn_of_undone(const json_t *folders, const json_t *runs, json_t *warnings)
 {
 	const json_t *run, *undo, *folder;
-	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+	list_foreach(runs, run)
 		for (size_t k = 0; json_get(run, "undone_by") && json_get(run, "number") && (undo = json_array_get(runs, k));
 			k++)
 			for (size_t f = 0; json_equal(json_get(undo, "number"), json_get(run, "undone_by")) &&
 			     (folder = json_array_get(folders, f)); f++)
 				if (has_run(folder, run) && !has_run(folder, undo))
 					warning_add(warnings, "%s still counted a run that run %lld has undone (%s). It stays undone",
-						json_text(folder, "folder"), (long long)json_get_int(undo, "number", 0),
+						json_text(folder, "folder"), record_int(undo, "number"),
 						json_text(run, "command"));
 }
 
@@ -266,7 +271,7 @@ int ledger_merge_finish(const struct semester *like, const json_t *folders, json
 	struct err *e)
 {
 	json_t *runs = grade_runs_number_new(&like->ledger, e) == 0 ? grade_runs(&like->ledger, e) : NULL, *run;
-	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+	list_foreach(runs, run)
 		if (json_get(run, "origin"))
 			json_array_append(merged, json_get(run, "id"));
 	warn_of_undone(folders, runs, like->warnings);

@@ -15,7 +15,7 @@ enum { TABLE_BYTES = 64 << 20 };
 /* Without the apostrophe that keeps a spreadsheet from evaluating it. */
 static const char *cell_at(const json_t *rows, size_t row, size_t column)
 {
-	const char *text = json_string_value(json_array_get(json_array_get(rows, row), column));
+	const char *text = list_text(json_array_get(rows, row), column);
 	return text ? text + (*text == '\'') : "";
 }
 

@@ -31,7 +31,7 @@ void ledger_replay_record(json_t *inputs, const struct semester_inputs *in, json
 	json_object_set(inputs, "rubric", in->rubric);
 	json_object_set_new(inputs, "rubric_is_default", json_boolean(in->rubric_is_default));
 	json_object_set_new(inputs, "roster_is_default", json_boolean(in->roster_is_default));
-	json_object_set_new(inputs, "team_changes", json_integer(in->team_changes));
+	record_set_int(inputs, "team_changes", in->team_changes);
 	person_set(inputs, "rubric_path", in->rubric_path);
 	person_set(inputs, "forget", in->forget);
 }
@@ -40,8 +40,9 @@ static json_t *download_of(const struct ledger *l, struct err *e)
 {
 	json_t *rows = gradebook_select(l->book, "SELECT who FROM ledger WHERE run = ?1", SQL_TEXTS(l->run), e);
 	json_t *download = rows ? json_object() : NULL;
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		keys_add(download, json_text(json_array_get(rows, i), "who"));
+	json_t *row;
+	list_foreach(rows, row)
+		keys_add(download, json_text(row, "who"));
 	json_decref(rows);
 	return download;
 }
@@ -85,7 +86,7 @@ static int repeat_run(const struct semester *like, const json_t *run, struct err
 	for (size_t i = 0; i < json_array_size(facts) && rc == 0; i++)
 		rc = repeat_fact(&t, json_array_get(facts, i), e);
 	for (size_t i = 0; json_get(run, "origin") && i < json_array_size(t.warnings); i++)
-		if (strstr(json_string_value(json_array_get(t.warnings, i)), NEWER_WORKSHEET))
+		if (strstr(list_text(t.warnings, i), NEWER_WORKSHEET))
 			json_array_append(like->warnings, json_array_get(t.warnings, i));
 	json_decref(t.warnings);
 	return rc == 0 ? ledger_withdraw_other_shards(&t.ledger, e) : -1;
@@ -190,7 +191,7 @@ static json_t *find_stale_results(const struct ledger *l, struct err *e)
 {
 	json_t *runs = grade_runs(l, e), *run;
 	struct buf ids = BUF_EMPTY;
-	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+	list_foreach(runs, run)
 		if (!json_get(run, "undone_by"))
 			buf_printf(&ids, "%s ", json_text(run, "id"));
 	json_t *stale = runs ? gradebook_select(l->book, STALE_RESULTS, SQL_TEXTS(buf_cstr(&ids)), e) : NULL;
@@ -202,7 +203,7 @@ static json_t *find_stale_results(const struct ledger *l, struct err *e)
 json_t *ledger_drop_stale_results(const struct ledger *l, struct err *e)
 {
 	json_t *stale = find_stale_results(l, e), *row;
-	for (size_t i = 0; (row = json_array_get(stale, i)); i++)
+	list_foreach(stale, row)
 		if (gradebook_run(l->book, "DELETE FROM grades" OF_LAB "; DELETE FROM notes" OF_LAB ";"
 		    "DELETE FROM attempts" OF_LAB "; DELETE FROM marks WHERE who = ?1 || '/' || ?2",
 		    SQL_TEXTS(json_text(row, "who"), json_text(row, "lab")), e) != 0) {

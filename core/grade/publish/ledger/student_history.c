@@ -45,7 +45,7 @@ static int add_attempt(struct semester *t, const struct student *student, const 
 {
 	const struct student_lab *s = &student->lab[a->lab];
 	const json_t *late = lateness_of(t, s, a);
-	const char *source = json_text(json_array_get(a->entries, 0), "source");
+	const char *source = json_text(attempt_first_entry(a), "source");
 	if (*a->problem)
 		add_line(lines, "  \"%s\" is not graded: %s", a->who, problem_summary(&t->arena, a->problem));
 	else if (a == s->counted)

@@ -40,17 +40,11 @@ static bool is_theirs(const struct removal *r, json_t *person, const char *lab, 
 static void redact(const struct removal *r, json_t *object, const char *key)
 {
 	if (r->traces && json_is_string(json_get(object, key)))
-		json_object_set_new(object, key,
-			json_string_nocheck(traces_redact(&r->t->arena, r->traces, json_text(object, key))));
+		record_set_text(object, key,
+			traces_redact(&r->t->arena, r->traces, json_text(object, key)));
 }
 
 /* --- entries --- */
-
-static json_t *people_of(const json_t *entry)
-{
-	const json_t *facts = json_get(entry, "facts");
-	return json_get(json_get(facts, "people") ? facts : json_get(facts, "identity"), "people");
-}
 
 static void drop_member(json_t *people, size_t index, size_t members)
 {
@@ -72,14 +66,14 @@ static int leave_team(const struct removal *r, json_t *entry, size_t index, stru
 	struct arena *a = &r->t->arena;
 	json_t *original = json_get(entry, "original");
 	const char *id = json_text(entry, "id"), *who = json_text(entry, "who");
-	size_t members = json_array_size(people_of(entry));
+	size_t members = json_array_size(entry_people(entry));
 	drop_member(json_get(original, "people"), index, members);
 	drop_member(json_get(json_get(original, "identity"), "people"), index, members);
 	if (!*json_text(r->renamed, who))
-		json_object_set_new_nocheck(r->renamed, who, json_string_nocheck(team_name(r, entry)));
+		record_set_text(r->renamed, who, team_name(r, entry));
 	size_t listed = json_array_size(json_get(original, "people")) +
 		json_array_size(json_get(json_get(original, "identity"), "people"));
-	json_object_set_new(r->entries, id, json_integer((json_int_t)listed));
+	record_set_int(r->entries, id, (json_int_t)listed);
 	redact(r, entry, "source");
 	return gradebook_run(r->t->ledger.book, "UPDATE ledger SET who = ?3, original = ?4, facts = ?4, source = ?5, "
 		"results = replace(results, ?2, ?3), notes = replace(notes, ?2, ?3), problem = replace(problem, ?2, ?3) "
@@ -91,7 +85,7 @@ static int leave_team(const struct removal *r, json_t *entry, size_t index, stru
 static const struct student *unnamed_teammate(const struct removal *r, const json_t *entry)
 {
 	const struct semester *t = r->t;
-	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+	attempts_foreach(t, a)
 		for (size_t i = 0; a->members_n > 1 && i < json_array_size(a->entries); i++)
 			if (records_agree(json_array_get(a->entries, i), entry, "id"))
 				return &t->student[a->member[a->member[0] == r->student]];
@@ -116,9 +110,9 @@ static void hand_over(const struct removal *r, json_t *entry, const struct stude
 static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 {
 	const char *who = json_text(entry, "who");
-	size_t members = json_array_size(people_of(entry)), theirs = 0, index = 0;
+	size_t members = json_array_size(entry_people(entry)), theirs = 0, index = 0;
 	for (size_t i = 0; i < members; i++)
-		if (is_theirs(r, json_array_get(people_of(entry), i), json_text(entry, "lab"),
+		if (is_theirs(r, json_array_get(entry_people(entry), i), json_text(entry, "lab"),
 		    i ? semester_printf(r->t, "%s %zu", who, i + 1) : who)) {
 			theirs++;
 			index = i;
@@ -130,14 +124,14 @@ static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 		hand_over(r, entry, heir);
 		members++;
 	}
-	const struct student other = { .person = json_array_get(people_of(entry), index ? 0 : 1) };
-	json_object_set_new_nocheck(r->teammates, semester_printf(r->t, "%s %s", json_text(entry, "run"),
-		json_text(entry, "lab")), json_string_nocheck(theirs < members ? student_id(&other) : ""));
+	const struct student other = { .person = json_array_get(entry_people(entry), index ? 0 : 1) };
+	record_set_text(r->teammates, semester_printf(r->t, "%s %s", json_text(entry, "run"),
+		json_text(entry, "lab")), theirs < members ? student_id(&other) : "");
 	if (theirs < members)
 		return leave_team(r, entry, index, e);
 	if (!json_get(r->renamed, who))
 		json_object_set_new_nocheck(r->renamed, who, json_string(""));
-	json_object_set_new(r->entries, json_text(entry, "id"), json_integer(0));
+	record_set_int(r->entries, json_text(entry, "id"), 0);
 	return gradebook_run(r->t->ledger.book, "DELETE FROM ledger WHERE id = ?1", SQL_TEXTS(json_text(entry, "id")), e);
 }
 
@@ -188,7 +182,7 @@ static bool clean_times(const struct removal *r, json_t *rows, const char *lab)
 		const char *name = name_after(r, json_text(row, "student"), *own_lab ? own_lab : lab, row);
 		changed |= strcmp(name, json_text(row, "student")) != 0;
 		if (*name)
-			json_object_set_new(row, "student", json_string_nocheck(name));
+			record_set_text(row, "student", name);
 		else
 			json_array_remove(rows, i);
 	}
@@ -226,10 +220,11 @@ static bool clean_facts(const struct removal *r, json_t *facts)
 			clean_by_name(r, word_in(kind, "times") ? value : late_days_of(value), key);
 		redact(r, value, "reason");
 		redact(r, value, "subject");
-		for (size_t k = 0; k < json_array_size(json_get(value, "rewords")); k++)
-			redact(r, record_element(value, "rewords", k), "reason");
-		for (size_t k = 0; k < json_array_size(rows); k++)
-			redact(r, json_array_get(rows, k), "reason");
+		json_t *row;
+		list_foreach(json_get(value, "rewords"), row)
+			redact(r, row, "reason");
+		list_foreach(rows, row)
+			redact(r, row, "reason");
 		bool theirs = is_theirs(r, json_get(value, "person"), json_text(json_get(value, "person"), "scope"), "");
 		/* Format 3 kept the key of a forgotten adjustment. */
 		if (theirs || (r->traces && json_is_null(value) && word_in(kind, "adjustments") &&
@@ -347,14 +342,14 @@ static int clean_pages(const struct removal *r, const struct class_results *rows
 static int remove_unused_replays(const struct removal *r, struct err *e)
 {
 	struct semester *t = r->t;
-	const json_t *used = semester_own(t, gradebook_select(t->ledger.book,
-		"SELECT DISTINCT replays FROM ledger", NULL, 0, e));
+	const json_t *used = semester_select(t, "SELECT DISTINCT replays FROM ledger", NULL, 0, e);
 	json_t *set = semester_object(t);
 	const char *top = path_join(&t->arena, t->ledger.folder, LEDGER_REPLAYS);
 	struct file_list folders = file_list_entries(&t->arena, top);
 	int rc = used ? 0 : -1;
-	for (size_t i = 0; i < json_array_size(used); i++)
-		keys_add(set, json_text(json_array_get(used, i), "replays"));
+	json_t *row;
+	list_foreach(used, row)
+		keys_add(set, json_text(row, "replays"));
 	for (size_t i = 0; i < folders.n && rc == 0; i++)
 		if (!json_get(set, folders.path[i]))
 			rc = tree_remove(path_join(&t->arena, top, folders.path[i]), e);
@@ -412,10 +407,10 @@ static void describe(const struct removal *r, json_t *report)
 	json_t *people;
 	json_object_foreach(r->entries, id, people)
 		in_teams += json_integer_value(people) > 0;
-	json_object_set_new(report, "student",
-		json_string_nocheck(semester_student_label(r->t, &r->t->student[r->student])));
-	json_object_set_new(report, "entries", json_integer((json_int_t)json_object_size(r->entries) - in_teams));
-	json_object_set_new(report, "team_entries", json_integer(in_teams));
+	record_set_text(report, "student",
+		semester_student_label(r->t, &r->t->student[r->student]));
+	record_set_int(report, "entries", (json_int_t)json_object_size(r->entries) - in_teams);
+	record_set_int(report, "team_entries", in_teams);
 	json_object_set(report, "traces", r->traces);
 }
 
@@ -459,7 +454,7 @@ int student_removal_finish(const struct ledger *l, const json_t *traces, json_t 
 	if (json_get(local, "vacuum")) {
 		log = gradebook_run(l->book, "VACUUM", NULL, 0, e) != 0 ? NULL :
 			gradebook_select(l->book, "PRAGMA wal_checkpoint(TRUNCATE)", NULL, 0, e);
-		rc = !log ? -1 : !json_get_int(json_array_get(log, 0), "busy", 0) ?
+		rc = !log ? -1 : !record_int(json_array_get(log, 0), "busy") ?
 			ledger_put_fact(l, FACT_LOCAL, "vacuum", NULL, e) :
 			err_set(e,
 				"another program is reading grades.db, so it still has old pages; close it and run dlab grade again");

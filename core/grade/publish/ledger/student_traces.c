@@ -46,7 +46,7 @@ static void add_strings(struct semester *t, const struct student *s, json_t *set
 	static const char *const fields[] = { "name", "profile", "email", "number", "login", "github", "canvas_id",
 		"anonymous_id", "identifier", "folder", "alias", "submission", "former_email" };
 	const json_t *record;
-	for (size_t i = 0; (record = json_array_get(s->records, i)); i++) {
+	list_foreach(s->records, record) {
 		add_name(&t->arena, set, person_get(record, "name"), shortened);
 		for (size_t k = 0; k < ARRAY_LEN(fields); k++)
 			keys_add(set, person_get(record, fields[k]));
@@ -78,7 +78,7 @@ json_t *student_traces(struct semester *t, const struct student *s)
 	json_t *own = semester_object(t), *others = semester_object(t);
 	json_t *taken = semester_object(t), *traces = semester_array(t), *value;
 	const char *text;
-	for (const struct student *x = t->student; x < t->student + t->students_n; x++)
+	students_foreach(t, x)
 		add_strings(t, x, x == s ? own : others, x == s);
 	json_object_foreach(others, text, value)
 		keys_add(taken, folded_copy(&t->arena, text));
@@ -127,7 +127,7 @@ const char *traces_redact(struct arena *a, const json_t *traces, const char *tex
 	struct arena scratch;
 	arena_init(&scratch);
 	for (size_t i = 0; i < json_array_size(traces); i++)
-		file_list_add(&scratch, &words, folded_copy(&scratch, json_string_value(json_array_get(traces, i))));
+		file_list_add(&scratch, &words, folded_copy(&scratch, list_text(traces, i)));
 	fold_text(&folded, slice_of(text));
 	size_t word_end = 0; /* in the folded text */
 	for (struct slice rest = slice_of(text); rest.n;) {
@@ -159,7 +159,7 @@ static bool is_distinct(const char *trace)
 static const char *find_trace(struct arena *a, const json_t *traces, struct slice text)
 {
 	const json_t *trace;
-	for (size_t i = 0; (trace = json_array_get(traces, i)); i++) {
+	list_foreach(traces, trace) {
 		const char *word = folded_copy(a, json_string_value(trace)), *at = text.s;
 		for (; is_distinct(word) && (at = memmem(at, text.n - (size_t)(at - text.s), word, strlen(word))); at++)
 			if (has_word_at(text, (size_t)(at - text.s), word))
