@@ -124,7 +124,7 @@ class Adjustments(PromiseTest):
         for file, rows, answer, score in (
                 ("first.csv", ["a,,-4,used numpy"], ["a,,withdrawn,banned library"], "6"),
                 ("copy.csv", ["a,,-4,used numpy", "b,,1,effort"], ["a,,-5,banned library", "a,,-4,used numpy"], "1"),
-                ("other.csv", ["a,,-5,Banned Library!"], None, "0")):
+                ("other.csv", ["a,,-5,used a banned library"], None, "0")):
             shutil.rmtree(self.folder / "grades")
             shutil.copytree(self.folder / "before", self.folder / "grades")
             for _ in range(2):
@@ -271,7 +271,8 @@ class Upgrade(TermTest):
         files = {path: path.read_bytes() for path in (self.folder / "grades").iterdir()}
         said = self.dlab(*TWO, "--dry-run")
         self.assertEqual(re.findall(r"\((\w+)\): (\w+ from .*?):", said),
-                         [("test", "one from 0 to excused"), ("test", "two from no score to excused")])
+                         [("b", "one from 10 to 10 (held)"), ("test", "one from 0 to excused"),
+                          ("test", "two from no score to excused")])
         self.assertIn("Still held: B (b) (changed-after-deadline).", said)
         self.assertEqual({path: path.read_bytes() for path in (self.folder / "grades").iterdir()}, files)
 

@@ -115,7 +115,8 @@ int disputes_store(const struct ledger *l, json_t *disputes, struct err *e)
 void dispute_note_move(struct semester *t, struct file_edit *edit, const char *subject, const json_t *decision)
 {
 	json_array_append_new(edit->moved, json_pack("{s:O, s:O, s:s, s:o}", "lab", json_get(decision, "lab"), "person",
-		json_get(decision, "person"), "reason", json_get(decision, "item") ? decision_text(t, decision) : "row in --times",
+		json_get(decision, "person"), "reason",
+		json_get(decision, "item") ? decision_text(t, decision) : "row in --times",
 		"moved", add_decision(t, json_object(), subject, decision, true)));
 }
 

@@ -1,6 +1,8 @@
 #include "semester_attempts.h"
 
 #include "assignments.h"
+#include "compare.h"
+#include "file_list.h"
 #include "identity.h"
 #include "lateness.h"
 #include "records.h"
@@ -160,7 +162,8 @@ static bool has_worksheet_time(const struct attempt *a)
 /* A worksheet from an earlier run, or from another download, says nothing about these files. */
 static bool has_own_time(const struct attempt *a)
 {
-	return has_worksheet_time(a) ? !entry_fact(a->entry, "remembered") && !a->other_worksheet : seconds_of(a->time) != 0;
+	return has_worksheet_time(a) ? !entry_fact(a->entry, "remembered") && !a->other_worksheet :
+		seconds_of(a->time) != 0;
 }
 
 static bool times_agree(const struct attempt *old, const struct attempt *next)
@@ -312,6 +315,13 @@ static void give_to_members(struct semester *t, struct attempt *a)
 	}
 }
 
+/* An entry's source is the download's archive, or the submission's own path in the download's folder. */
+static const char *download_of(struct semester *t, const json_t *entry)
+{
+	const char *source = json_text(entry, "source");
+	return starts_with(path_name(source), json_text(entry, "who")) ? path_parent(&t->arena, source) : source;
+}
+
 /* A shard's run has entries for the whole download too. */
 static bool download_had(struct semester *t, const json_t *entry, const char *who)
 {
@@ -330,7 +340,7 @@ static void find_renamed_work(struct semester *t)
 		const json_t *first = attempt_first_entry(a);
 		struct attempt *old = &t->attempt[json_get_int(by_code, key, a - t->attempt)];
 		if (record_int(old->entry, "position") < record_int(first, "position") &&
-		    records_agree(old->entry, first, "source") && !download_had(t, first, old->who)) {
+		    strcmp(download_of(t, old->entry), download_of(t, first)) == 0 && !download_had(t, first, old->who)) {
 			old->new_name = a;
 			a->old_name = old;
 		}
