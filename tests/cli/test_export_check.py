@@ -39,13 +39,13 @@ class Interruptions(CheckTest):
         self.assertRegex(self.dlab("--runs"), r"second --labs one --adjust points.csv  \(unfinished")
         with mock_canvas(*(f"sis_login_id:s{x}" for x in "abc")) as (url, pushed):
             said = self.dlab("--labs", "one", "--push", url, status=3)
-        self.assertRegex(said, "(?s)No score changed.*Held back: sa, sb")
+        self.assertRegex(said, r"(?s)sa: one from 10 to 10 \(held\).*Held back: sa, sb")
         self.assertEqual((pushed, self.exported()), ({"sis_login_id:sc": "10"}, {"sc": "10"}))
         self.assertIn("Continuing run 2, which did not finish", self.follow(said, "To continue it"))
-        self.assertRegex(self.dlab("--runs"), r"points.csv  \(continued by run 3\)")
+        self.assertRegex(self.dlab("--runs"), r"points.csv  \(continued by run 4\)")
         self.assertEqual(self.exported(), {"sa": "0", "sb": "10", "sc": "9"})
         self.assertEqual((self.folder / "builds").read_text(), "\n")
-        self.assertIn("send them again", self.dlab("--undo", "3", status=3))
+        self.assertIn("send them again", self.dlab("--undo", "4", status=3))
         self.assertRegex(self.dlab("--runs"), r"points.csv  \(unfinished")
 
     def test_a_killed_run_can_be_discarded_also_after_a_merge(self):
@@ -122,6 +122,7 @@ class Builds(CheckTest):
         self.assertIn("Held back: sa, sb", self.follow(said, "To take it back", status=3))
 
     def test_release_5_is_migrated_with_a_backup(self):
+        self.use_past_due_dates()
         self.put({**recorded("cf7e458c"), "late": export("two", ("e", 0, GOOD), first=9)})
         tables = {name: self.rows(name) for name in ("grades.csv", "canvas.csv", "moodle.csv", "term.csv")}
         ledger = self.query("grades", "SELECT * FROM ledger")

@@ -71,7 +71,7 @@ class Times(CourseGradingTest):
         self.assertIn("takes any of warm-up,second", self.by_course("first", labs="", status=2))
         self.by_course("first", "--assignment", "warm-up", labs="")
         self.by_course("next", labs="second")
-        self.assertEqual(self.table("grades.csv")[1], ["a", "20", "64", "84", "100"])
+        self.assertEqual(self.table("grades.csv")[1], ["a", "64", "20", "84", "100"])
 
     def test_shards_and_slurm(self):
         self.put({"course": course(WITH_SCENARIOS),
