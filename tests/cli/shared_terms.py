@@ -3,6 +3,7 @@
 The instructor imports every file that dlab offers. After every command and import, three properties hold:
 
 1. cells: No cell on the platform changed that dlab did not grade, and the platform has every score that dlab did.
+   A typed score is not overwritten, even if dlab once had the same one.
 2. rows: Every entered row changed a score, was refused, is held, or repeats an earlier one. A row that adds nothing to
    a 0 may count after a resubmission, so dlab keeps it, and must say that it changes no score now.
 3. files: Grading the latest files into a new gradebook gives the same final scores. The latest attempt counts, and
@@ -226,6 +227,26 @@ class SharedTerm:
         self.export_roster(a)
         self.run([a], *self.put_inputs(a, "roster"))
 
+    def type_former_score(self, a):
+        """After dlab has seen that its scores arrived, someone types full marks, or a score that dlab once had."""
+        self.export_roster(a)
+        self.run([a], *self.put_inputs(a, "roster"))
+        former = {(user, float(cell)) for row in self.test.rows("changes.csv") if row["assignment"] == a.name
+                  for user in USERS if str(user) in row["student"]
+                  for cell in (row["from"].split(" ")[0], row["to"].split(" ")[0]) if is_number(cell)}
+        choices = [sorted((user, points) for user, points in scores if points != a.seen_cells.get(user)
+                          and self.cells[a.name, user] != f"{points:g}")
+                   for scores in (former, {(user, float(a.maximum)) for user in USERS})]
+        if not any(choices):
+            return
+        user, points = self.random.choice(choices[0] or choices[1])
+        self.platform.cells[a.name][user] = points
+        self.log.append(f"typed {points} into {a.name} of {user}")
+        self.export_roster(a)
+        self.run([a], *self.put_inputs(a, "roster"))
+        self.require("cells", not is_number(self.cells[a.name, user]) or self.is_left_lower(a, user),
+                     f"dlab would overwrite the typed {points} in {a.name} of {user}")
+
     def export_all(self, a):
         """Canvas's export has every assignment, but Moodle's worksheet has only one."""
         self.type_score()
@@ -330,6 +351,8 @@ class SharedTerm:
             for step in [self.mark] * a.has_report + self.random.sample(steps, 5):
                 step(self.random.choice([a, *self.graded]))
                 self.check()
+            self.type_former_score(a)
+            self.check()
         self.export_all(a)
         self.check()
         return self.counts

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """An import of dlab's files changes only the cells that dlab graded, and a run keeps what people edit in its output."""
+import os
 import re
 
 from canvas_server import Canvas
@@ -131,6 +132,151 @@ class TypedScores(ImportTest):
         self.grade_class("one", "ab", *self.canvas_export())
         self.put({"later.csv": "Name,Email\nPupil A,a@example.org\nRenamed,b.new@example.org\n"})
         self.assertIn("--join", self.grade_class("two", ["a", "b.new"], "--roster", "later.csv"))
+
+
+class FormerScores(ImportTest):
+    """Student a earns 10 points."""
+    hold = "entered-in-canvas"
+
+    def shows(self, cell):
+        return self.canvas_export(a=f"{cell},")
+
+    def look(self, cell, *words, status=0):
+        said = self.dlab("--labs", "one", *self.shows(cell), *words, status=status)
+        self.assertEqual(self.hold in said, status == 3, said)
+        return said
+
+    def deduct(self, points):
+        self.put({"less.csv": f"student,points,reason\na@example.org,-{points},style\n"})
+        return "--adjust", "less.csv"
+
+    def test_a_score_that_the_platform_has_shown_to_be_replaced(self):
+        self.grade_class("one", "a", *self.shows(""))
+        self.look(10, *self.deduct(3))
+        self.look(7)
+        self.look(10, status=3)
+        self.assertEqual(self.term("one")["a"], "held")
+
+    def test_a_score_that_was_only_provisional(self):
+        self.put({**course(one="manual: report 5"), "marks.csv": "student,report\na@example.org,4\n",
+                  "one": export("one", ("a", 0, GOOD))})
+        self.dlab("one", "--course", "course", "--labs", "one", *self.shows(""), status=3)
+        self.dlab("--labs", "one", "--adjust", "marks.csv")
+        self.look(10, status=3)
+
+    def test_a_score_that_was_overwritten_and_typed_again(self):
+        self.grade_class("one", "a", *self.shows(""))
+        self.look(7, status=3)
+        self.dlab("--labs", "one", "--confirm", self.hold)
+        self.look(7)
+        self.look(10)
+        self.look(7, status=3)
+
+    def test_a_zero_after_an_earlier_zero(self):
+        self.grade_class("one", "b", *self.shows(""))
+        self.dlab("--labs", "one", "--adjust", "grades/missing.csv")
+        self.grade_class("one", "ba", *self.shows(0))
+        self.look(10)
+        self.look(0, status=3)
+
+    def test_skipped_imports_and_an_undo_hold_nothing(self):
+        self.grade_class("one", "a", *self.shows(""))
+        self.assertNotIn("earlier score", self.look(10, *self.deduct(3)))
+        self.assertNotIn("earlier score", self.dlab("--labs", "one", "--roster", "export.csv"))
+        self.assertIn("earlier score of Pupil A (10 there, 7 here)", self.look(10))
+        self.dlab("--labs", "one", *self.deduct(4))
+        self.look(7)
+        self.dlab("--undo", re.search(r"--undo (\d+)", self.look(6))[1])
+        self.assertEqual(self.term("one")["a"], "6")
+
+    def test_an_older_export_keeps_the_hold(self):
+        self.grade_class("one", "a", *self.shows(""))
+        os.rename(self.folder / "export.csv", self.folder / "old.csv")
+        self.look(7, status=3)
+        self.assertIn(self.hold, self.dlab("--labs", "one", "--roster", "old.csv", status=3))
+        self.look("")
+
+    def test_a_gradebook_without_a_record_of_its_exports(self):
+        self.grade_class("one", "a", *self.shows(""))
+        self.look(10, *self.deduct(3))
+        self.dlab("--merge", "grades", "--course", "course", "--out", "merged", "--labs", "one")
+
+
+class FormerScoresInMoodle(FormerScores):
+    hold = "entered-in-moodle"
+
+    def shows(self, cell):
+        self.put({"export.csv": "Identifier,Full name,Email address,Grade\n"
+                                f"Participant 1,Pupil A,a@example.org,{cell}\nParticipant 2,Pupil B,b@example.org,\n"})
+        return "--roster", "export.csv"
+
+    def test_a_regrade_asks_for_a_fresh_worksheet(self):
+        self.assertNotIn("fresh worksheet", self.grade_class("one", "a", *self.shows("")))
+        self.assertIn("fresh worksheet", self.dlab("--labs", "one", *self.deduct(3)))
+        self.assertNotIn("fresh worksheet", self.look(10))
+
+
+class Columns(ImportTest):
+    titles = "First lab", "Second lab"
+
+    def grade_both(self):
+        for name, title in zip(("one", "two"), self.titles):
+            self.grade_class(name, "ab", *self.canvas_export(self.titles), "--assignment", title)
+
+    def test_several_assignments_keep_their_titles(self):
+        self.grade_both()
+        said = self.dlab("--labs", "one,two", *self.canvas_export(self.titles, a="7,"), status=3)
+        self.assertNotIn("has no column", said)
+        self.assertEqual((self.term("one")["a"], self.term("two")["a"]), ("held", "10"))
+        self.assertEqual(tuple(self.rows("canvas.csv")[0])[5:], self.titles)
+        self.assertEqual(list(self.rows("grades.csv")[0])[1:3], ["one", "two"])
+        self.assertIn('"First lab". Pass it again with --labs one --assignment',
+                      self.dlab("--labs", "one,two", *self.canvas_export(("Other", "Second lab")), status=3))
+
+    def test_an_export_without_labs_is_checked_for_every_assignment(self):
+        self.grade_both()
+        self.assertIn("(entered-in-canvas)", self.dlab(*self.canvas_export(self.titles, a="7,", b="EX,")))
+        self.assertEqual([self.term("one")[login] for login in "ab"], ["held", "excused"])
+        self.assertRegex(self.dlab(*self.canvas_export(("Other", "Second lab"))), 'did not check .* "First lab"')
+
+    def test_changes_name_a_removed_excuse_and_no_test_student(self):
+        words = self.canvas_export(a="EX,")
+        self.put({"export.csv": (self.folder / "export.csv").read_text() + '"Student, Test",999,,a1b2c3,S,,\n'})
+        self.assertNotIn("Student, Test", self.grade_class("one", "ab", *words) + self.output("changes.csv"))
+        self.assertIn("from excused to 10: the excuse was removed", self.dlab(*self.canvas_export()))
+
+    def test_points_possible(self):
+        def export_with(points):
+            words = self.canvas_export()
+            header, rest = (self.folder / "export.csv").read_text().split("\n", 1)
+            self.put({"export.csv": f"{header}\n,,,,,Manual Posting,\n    Points Possible,,,,,{points},50.00\n{rest}"})
+            return words
+        self.grade_class("one", "ab", *export_with("10.00"))
+        self.assertRegex(self.dlab(*export_with("100.00"), status=3), "(?s)maximum grade of 100.*other-maximum")
+        self.assertEqual(self.cells("canvas.csv"), {})
+        self.dlab("--confirm", "other-maximum")
+        self.assertEqual(len(self.cells("canvas.csv")), 2)
+
+
+class LateMarks(ImportTest):
+    def grade(self, mark, status):
+        self.put({"class": {"pupila_101_5001_lab.zip": zipped(GOOD), f"pupilb{mark}_102_5002_lab.zip": zipped(GOOD)},
+                  "times.csv": "student,submitted\n101,2024-03-13 10:00\n102,2024-03-15 10:00\n"})
+        return self.dlab("class", "--course", "course", "--labs", "one", "--times", "times.csv",
+                         *self.canvas_export(), status=status)
+
+    def test_work_that_only_the_course_calls_late(self):
+        self.assertIn("later-due-date", self.grade("_LATE", 3))
+        self.assertEqual([self.term("one")[login] for login in "ab"], ["held", "7"])
+        self.dlab("--confirm", "later-due-date")
+        self.assertEqual(self.term("one")["a"], "9")
+
+    def test_without_a_due_date_in_canvas(self):
+        self.grade("", 0)
+
+    def test_an_extension_in_the_course_too(self):
+        self.put(course(one="extension: a@example.org +2 days"))
+        self.grade("_LATE", 0)
 
 
 class EditedFiles(ImportTest):

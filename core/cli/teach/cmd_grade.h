@@ -150,8 +150,11 @@ int grade_read_canvas(struct grade_session *, struct err *);
 /* Once the gradebook is open, drops a class list that does not fit it, and adds Canvas's facts to the roster. */
 int grade_check_class_list(struct grade_session *, struct err *);
 
-/* Notes in the roster whom its columns from Canvas's gradebook show as excused or not assigned. */
-void grade_note_excuses(struct grade_session *);
+/* Reads --roster. Notes in it when the file was saved, and whom its columns from Canvas's gradebook show as excused or
+ * not assigned. */
+int grade_read_roster(struct grade_session *, struct err *);
+/* The title of the lab's own column in Canvas's gradebook, as an earlier --assignment gave it; or else its name. */
+const char *grade_own_column(const struct grade_session *, const char *lab);
 
 /* --- cmd_grade_ledger.c: enters a run of `dlab grade` in the ledger, and recalls the options of earlier runs --- */
 /* The options that an output folder keeps; owned. It is empty if there are none, or if the folder is inside one of the

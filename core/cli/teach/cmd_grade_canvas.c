@@ -1,11 +1,14 @@
 #include "cmd_grade.h"
 
 #include <strings.h>
+#include <sys/param.h>
+#include <sys/stat.h>
 
 #include "canvas.h"
 #include "identity.h"
 #include "roster.h"
 #include "semester_teams.h"
+#include "wall_clock.h"
 
 static void set_excuse(struct grade_session *s, json_t *row, const char *lab, const char *excuse)
 {
@@ -33,24 +36,84 @@ static const char *excuse_in_cell(const char *cell)
 	return strcasecmp(cell, "EX") == 0 ? "yes" : "";
 }
 
-void grade_note_excuses(struct grade_session *s)
+/* A total shows whether a score was entered, but not which of its labs is excused. */
+static void note_cells(struct grade_session *s, const char *lab, const char *title, bool is_total)
+{
+	const char *column = arena_printf(&s->class.arena, ROSTER_SCORE "%s", title);
+	json_t *row;
+	if (is_hidden(s->in.roster, column))
+		return;
+	for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++)
+		if (json_get(row, column)) {
+			if (!is_total)
+				set_excuse(s, row, lab, excuse_in_cell(person_get(row, column)));
+			set_entered(s, row, lab, person_get(row, column));
+		}
+}
+
+/* An export has no date of its own. A file from the future would outrank all later ones. */
+static void note_saved(struct grade_session *s, const struct roster_score *scores)
+{
+	struct arena *a = &s->class.arena;
+	struct stat file;
+	int64_t saved_ns = wall_clock_ns();
+	if (stat(s->o.roster, &file) == 0)
+		saved_ns = MIN(saved_ns, timespec_ns(file.st_mtim));
+	const char *saved = arena_printf(a, "%lld", (long long)saved_ns);
+	json_t *row;
+	for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++) {
+		if (json_get(row, "moodle_id"))
+			person_set(row, ROSTER_SAVED "grade", saved);
+		for (const struct roster_score *score = scores; score->name; score++)
+			if (json_get(row, arena_printf(a, ROSTER_SCORE "%s", score->name)))
+				person_set(row, arena_printf(a, ROSTER_SAVED ROSTER_SCORE "%s", score->name), saved);
+	}
+}
+
+const char *grade_own_column(const struct grade_session *s, const char *lab)
+{
+	return json_get_string(json_get(json_get(s->kept, "by_labs"), lab), "assignment", lab);
+}
+
+static struct roster_score own_score(const struct grade_session *s, const char *lab)
+{
+	const char *name = grade_own_column(s, lab);
+	const struct assignment *a = s->o.course && name == lab ? course_assignment(s->o.course, lab) : NULL;
+	return (struct roster_score){ name, a ? a->title : NULL };
+}
+
+/* Without --labs, the roster is stored for the whole term, so the columns of all earlier runs are read too. */
+int grade_read_roster(struct grade_session *s, struct err *e)
 {
 	const struct grade_options *o = &s->o;
-	json_t *row;
-	bool is_total = o->assignment && o->labs_n > 1;
-	/* A total says nothing about its labs, unless they were handed in together. */
-	for (int lab = 0; lab < o->labs_n && (!is_total || s->class.n); lab++) {
-		const char *name = o->labs[lab]->id;
-		const char *column = arena_printf(&s->class.arena, ROSTER_SCORE "%s", o->assignment ? o->assignment : name);
-		if (is_hidden(s->in.roster, column))
-			continue;
-		for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++)
-			if (json_get(row, column)) {
-				if (!is_total)
-					set_excuse(s, row, name, excuse_in_cell(person_get(row, column)));
-				set_entered(s, row, name, person_get(row, column));
-			}
+	struct arena *a = &s->class.arena;
+	struct file_list labs = { 0 }, totals = { 0 };
+	const char *list;
+	json_t *options;
+	json_object_foreach(o->labs_recalled ? json_get(s->kept, "by_labs") : NULL, list, options) {
+		if (json_get(options, "assignment") && strchr(list, ','))
+			file_list_add(a, &totals, json_text(options, "assignment"));
+		for (char *rest = arena_printf(a, "%s", list); rest;)
+			file_list_add(a, &labs, strsep(&rest, ","));
 	}
+	for (size_t i = 0; o->labs_recalled && o->course && i < o->course->n; i++)
+		file_list_add(a, &labs, o->course->assignments[i].name);
+	for (int i = 0; i < o->labs_n && !o->assignment; i++)
+		file_list_add(a, &labs, o->labs[i]->id);
+	if (o->assignment)
+		file_list_add(a, &totals, o->assignment);
+	struct roster_score *scores = arena_zero(a, (labs.n + totals.n + 1) * sizeof *scores);
+	for (size_t i = 0; i < labs.n + totals.n; i++)
+		scores[i] = i < labs.n ? own_score(s, labs.path[i]) : (struct roster_score){ .name = totals.path[i - labs.n] };
+	if (!(s->in.roster = roster_read(o->roster, scores, s->class.warnings, e)))
+		return -1;
+	note_saved(s, scores);
+	for (size_t i = 0; i < labs.n; i++)
+		note_cells(s, labs.path[i], scores[i].name, false);
+	/* A total says nothing about its labs, unless they were handed in together. */
+	for (int i = 0; o->assignment && i < o->labs_n && (o->labs_n == 1 || !(o->merge || o->recompute)); i++)
+		note_cells(s, o->labs[i]->id, o->assignment, o->labs_n > 1);
+	return 0;
 }
 
 /* Every field is set, so that it replaces what an earlier run has stored. */

@@ -486,27 +486,50 @@ static void warn_of_forgiven_lateness(struct semester *t, size_t lab)
 	buf_done(&names);
 }
 
-/* canvas.csv overwrites what Canvas has, so a run that could not compare the two says so. */
+static bool has_column(struct grade_session *s, const char *title)
+{
+	return s->o.roster && json_get(json_array_get(s->in.roster, 0), arena_printf(&s->class.arena, ROSTER_SCORE "%s", title));
+}
+
+/* canvas.csv overwrites what Canvas has, so a run that could not compare the two says so. An export without --labs is
+ * meant for all assignments. */
 static void warn_of_unchecked_import(struct grade_session *s, const struct class_results *r)
 {
 	static const char *const problem = "this run did not check Canvas for excused students and scores entered by hand, "
 		"which importing canvas.csv would overwrite";
-	const struct semester *t = r->term;
+	const struct grade_options *o = &s->o;
+	struct semester *t = r->term;
+	bool is_export = o->roster && json_get(json_array_get(s->in.roster, 0), "canvas_id");
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
-		const char *name = s->o.assignment ? s->o.assignment : lab->name;
-		const char *title = lab->assignment && !s->o.assignment ? lab->assignment->title : NULL;
-		const json_t *row = s->o.roster ? json_array_get(s->in.roster, 0) : NULL;
+		bool has_title = lab->named && o->assignment;
+		const char *name = has_title ? o->assignment : grade_own_column(s, lab->name);
+		const char *title = name == lab->name && lab->assignment && lab->assignment->title ? lab->assignment->title : name;
+		const char *labs = has_title ? labs_list(t, semester_named_labs(t)) : lab->name;
 		if (lab->named)
-			warn_of_forgiven_lateness(r->term, (size_t)(lab - t->lab));
-		if (!lab->named || json_get(row, arena_printf(&s->class.arena, ROSTER_SCORE "%s", name)))
+			warn_of_forgiven_lateness(t, (size_t)(lab - t->lab));
+		if (has_column(s, name) || !(lab->named || (is_export && o->labs_recalled)))
 			continue;
-		if (json_get(row, "canvas_id"))
-			warning_add(s->class.warnings, "%s: %s has no column \"%s\". Pass it again with "
-				"--assignment \"TITLE\", using its title in Canvas", problem, s->o.roster, title ? title : name);
+		if (is_export)
+			warning_add(s->class.warnings, "%s: %s has no column \"%s\". Pass it again with --labs %s "
+				"--assignment \"TITLE\", using its title in Canvas", lab->named ? problem :
+				"this run did not check an earlier assignment against Canvas", o->roster, title, labs);
 		else
 			warning_add(s->class.warnings, "%s. Use --push, or pass a current export of Canvas's gradebook with "
 				"--roster", problem);
 	}
+}
+
+/* Moodle skips a row whose "Last modified (grade)" is outdated, and every upload changes that time. Without any
+ * worksheet, score_tables_write has warned. */
+static void warn_of_stale_worksheet(struct grade_session *s, const struct semester *t)
+{
+	if (s->o.roster && json_get(json_array_get(s->in.roster, 0), "moodle_id"))
+		return;
+	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++)
+		if (lab->named && json_get(json_array_get(lab->roster, 0), "moodle_id"))
+			warning_add(s->class.warnings, "moodle-worksheet.csv is based on the worksheet of an earlier run, and Moodle "
+				"skips every student whose grade has changed since then, even by your last upload. Pass a fresh "
+				"worksheet with --roster before you upload it");
 }
 
 /* If the students' IDs show their platform, names only its files, and says what to do with them. */
@@ -545,6 +568,8 @@ static int write_results(struct grade_session *s, struct class_results *r, const
 	    semester_table_write(r, e) != 0 || student_pages_write(r, e) != 0)
 		return -1;
 	moodle_feedback_write(r, folder, s->class.warnings);
+	if (!s->o.parts && file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv")))
+		warn_of_stale_worksheet(s, r->term);
 	warnings_remove_repeated(s->class.warnings);
 	if (class_page_write(r, page_warnings(s, check, r->term), folder, e) != 0)
 		return -1;
@@ -902,18 +927,13 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 	struct grade_options *o = &s->o;
 	s->in = (struct semester_inputs){ .rubric_is_default = !o->rubric, .adjustments_path = o->adjust,
 		.team_changes = o->changes_teams ? TEAMS_CONFIRMED : TEAMS_KEPT, .forget = o->forget.s };
-	struct roster_score scores[GRADE_LABS_MAX + 1] = { { .name = o->assignment } };
-	for (int i = 0; i < o->labs_n && !o->assignment; i++)
-		scores[i] = (struct roster_score){ o->labs[i]->id,
-			o->course ? course_assignment(o->course, o->labs[i]->id)->title : NULL };
-	if ((o->roster && !(s->in.roster = roster_read(o->roster, scores, s->class.warnings, e))) ||
+	if ((o->roster && grade_read_roster(s, e) != 0) ||
 	    (o->adjust && !(s->in.adjustments = adjustments_file_read(o->adjust, s->class.warnings, e))) ||
 	    select_zeros(s, e) != 0 ||
 	    (!o->merge && !o->recompute && download_read(&s->class, s->words.word, s->words.n, download, e) != 0) ||
 	    grade_read_rubric(s, e) != 0)
 		return -1;
 	s->in.rubric_path = o->rubric;
-	grade_note_excuses(s);
 	return 0;
 }
 

@@ -159,7 +159,9 @@ static void explain(struct buf *b, struct semester *t, size_t lab, const struct 
 	}
 	if (reported && !before)
 		buf_str(next_reason(b), "the previous score is from an older dlab, which did not store --roster and --rubric");
-	buf_str(b, b->n ? "" : "the points or the rubric changed");
+	if (!b->n)
+		buf_str(b, record_has(reported, "points", "excused") ? "the excuse was removed" :
+			"the points or the rubric changed");
 	json_decref(now);
 }
 
@@ -256,6 +258,8 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 		const json_t *before = reported[i * t->labs_n + lab];
 		const char *old = json_text(before, "points"), *new = score_text(t, &s->lab[lab]);
 		struct buf reason = BUF_EMPTY;
+		if (s->is_test_student)
+			continue;
 		if (strcmp(old, new) == 0 && !(strict && decisions_differ(t, &s->lab[lab], before))) {
 			warn_of_idle_entries(t, s, lab);
 			if (s->lab[lab].hold_codes && !json_get(json_get(before, "basis"), "held"))

@@ -11,6 +11,7 @@ struct table {
 	const char *assignment;
 	bool is_total; /* it has one column for all named labs */
 	uint64_t labs; /* otherwise, those that have a column */
+	const json_t *local; /* for the titles of those columns; NULL to use the labs' names */
 	json_t *warnings;
 };
 
@@ -29,19 +30,26 @@ static void add_fields(struct table *t, const char *const *fields, size_t n)
 	}
 }
 
-static bool has_column(const struct table *t, size_t column)
+/* The lab of a column of the results, as a set; empty if the table leaves it out. */
+static uint64_t column_lab(const struct table *t, size_t column)
 {
-	return !t->is_total && t->labs & LAB_BIT(semester_lab_named(t->class->term, t->class->lab[column]));
+	return t->is_total ? 0 : t->labs & LAB_BIT(semester_lab_named(t->class->term, t->class->lab[column]));
+}
+
+static void add_cell(struct table *t, const char *text)
+{
+	buf_char(&t->text, ',');
+	csv_add_field(&t->text, text);
 }
 
 static void add_header(struct table *t, const char *before, const char *after)
 {
 	buf_str(&t->text, before);
 	if (t->is_total)
-		add_fields(t, (const char *[]){ "", t->assignment }, 2);
+		add_cell(t, t->assignment);
 	for (size_t i = 0; i < t->class->labs_n; i++)
-		if (has_column(t, i))
-			buf_printf(&t->text, ",%s", t->class->lab[i]);
+		if (column_lab(t, i))
+			add_cell(t, labs_title(t->class->term, t->local, column_lab(t, i), t->class->lab[i]));
 	buf_str(&t->text, after);
 }
 
@@ -50,7 +58,7 @@ static void add_scores(struct table *t, const struct student_result *row)
 {
 	const struct class_results *r = t->class;
 	for (size_t i = 0; i < r->labs_n; i++)
-		if (has_column(t, i))
+		if (column_lab(t, i))
 			score_cell_add(&t->text, true,
 				row ? row->student->lab[semester_lab_named(r->term, r->lab[i])].points : r->possible[i]);
 	if (t->is_total)
@@ -81,7 +89,7 @@ static void add_roster_cell(struct table *t, const json_t *identity, const char 
 		buf_printf(&cell, "%s%s", i ? "; " : "", value);
 		any |= *value != '\0';
 	}
-	add_fields(t, (const char *[]){ "", any ? buf_cstr(&cell) : "" }, 2);
+	add_cell(t, any ? buf_cstr(&cell) : "");
 	buf_done(&cell);
 }
 
@@ -107,7 +115,7 @@ static void make_plain(struct table *t)
 		has_holds |= *held_cell(t->class, &t->class->student[i]) != '\0';
 	add_header(t, "submission", ",total,of");
 	for (size_t i = 0; has_roster && i < ARRAY_LEN(roster_columns); i++)
-		buf_printf(&t->text, ",%s", roster_columns[i][0]);
+		add_cell(t, roster_columns[i][0]);
 	buf_str(&t->text, has_holds ? ",held\n" : "\n");
 	for (const struct student_result *s = t->class->student; s < t->class->student + t->class->n; s++) {
 		if (*s->problem)
@@ -122,7 +130,7 @@ static void make_plain(struct table *t)
 		for (size_t i = 0; has_roster && i < ARRAY_LEN(roster_columns); i++)
 			add_roster_cell(t, s->identity, roster_columns[i][1]);
 		if (has_holds)
-			add_fields(t, (const char *[]){ "", held }, 2);
+			add_cell(t, held);
 		buf_char(&t->text, '\n');
 	}
 }
@@ -264,12 +272,13 @@ static int write_imports(struct table t, const char *suffix, struct err *e)
 
 int score_tables_write(struct class_results *r, const char *assignment, json_t *warnings, struct err *e)
 {
-	const struct semester *term = r->term;
+	struct semester *term = r->term;
 	struct table t = { .class = r, .assignment = assignment, .labs = ALL_LABS, .warnings = warnings };
 	int rc = write_table(t, make_plain, "grades", ".csv", e);
 	t.is_total = true;
 	if (rc == 0)
-		rc = write_table(t, make_worksheet, "moodle-worksheet", ".csv", e);
+		rc = (t.local = semester_facts(term, FACT_LOCAL, e)) ?
+			write_table(t, make_worksheet, "moodle-worksheet", ".csv", e) : -1;
 	t.is_total = assignment;
 	uint64_t some = 0, all = ALL_LABS; /* the labs in which some, and all, of the exported students have a score */
 	for (size_t i = 0; i < term->students_n; i++) {

@@ -16,6 +16,15 @@ void score_cell_add(struct buf *, bool is_known, double points);
 /* The exported labs are different assignments in Moodle, so no worksheet is written. */
 bool score_tables_span_worksheets(const struct semester *);
 
+/* --- lab_sets.c: the sets of labs that are exported together --- */
+
+/* The set for "a,b", which may be followed by a space. Empty if the term lacks one of them. */
+uint64_t labs_parse(struct semester *, const char *list);
+/* The names, with commas. */
+const char *labs_list(struct semester *, uint64_t labs);
+/* The --assignment that these labs were last exported with. `local` has the local facts. */
+const char *labs_title(struct semester *, const json_t *local, uint64_t labs, const char *otherwise);
+
 /* --- semester_table.c: term.csv: a row for each student, also for one who is only in the roster, and the term's
  * total --- */
 

@@ -1,5 +1,6 @@
 #include "semester_update.h"
 
+#include <stdlib.h>
 #include <strings.h>
 
 #include "compare.h"
@@ -12,6 +13,41 @@
 #include "semester_attempts.h"
 #include "timestamp.h"
 
+/* Copies the fields that say which lab or column they are about (roster.h). */
+static void copy_scores(json_t *to, json_t *from)
+{
+	const char *field;
+	json_t *value;
+	json_object_foreach(from, field, value)
+		if (strchr(field, ' '))
+			json_object_set(to, field, value);
+}
+
+static bool is_saved_earlier(const json_t *row, const json_t *known, const char *field)
+{
+	return json_get(row, field) && atoll(person_get(row, field)) < atoll(person_get(known, field));
+}
+
+/* Notes when each score was last seen to be different. An earlier export does not replace the scores of a later one. */
+static void follow_scores(json_t *row, json_t *older)
+{
+	json_t *fields = json_copy(row), *value;
+	const char *saved;
+	json_object_foreach(fields, saved, value) {
+		if (!starts_with(saved, ROSTER_SAVED))
+			continue;
+		if (is_saved_earlier(row, older, saved))
+			copy_scores(row, older);
+		const char *field = saved + strlen(ROSTER_SAVED);
+		char *since = xasprintf(ROSTER_SINCE "%s", field);
+		bool is_same = record_has(row, field, person_get(older, field)) &&
+			record_has(row, "modified", person_get(older, "modified"));
+		person_set(row, since, person_get(older, is_same ? since : saved));
+		free(since);
+	}
+	json_decref(fields);
+}
+
 /* A row keeps the older values of columns that its file lacks. But a worksheet is complete: an extension that it no
  * longer has was withdrawn. */
 static void inherit_fields(json_t *row, json_t *older, const json_t *columns)
@@ -23,6 +59,7 @@ static void inherit_fields(json_t *row, json_t *older, const json_t *columns)
 			json_object_set(row, field, value);
 	if (json_get(row, "email") && strcasecmp(person_get(row, "email"), person_get(older, "email")) != 0)
 		person_set(row, "former_email", person_get(older, "email"));
+	follow_scores(row, older);
 	json_decref(source);
 }
 
@@ -57,17 +94,6 @@ static json_t *combine(struct semester *t, const json_t *first, const json_t *se
 	return semester_own(t, combined_copy(first, second, own_teams));
 }
 
-/* These fields say which lab they are about. */
-static void copy_scores(json_t *to, json_t *from)
-{
-	const char *field;
-	json_t *value;
-	json_object_foreach(from, field, value)
-		if (starts_with(field, ROSTER_SCORE) || starts_with(field, ROSTER_EXCUSED) ||
-		    starts_with(field, ROSTER_ENTERED))
-			json_object_set(to, field, value);
-}
-
 /* The rows that have an ID which holds for the whole term. A run about several labs brings scores, but no teams. */
 static json_t *general_rows(struct semester *t, const json_t *roster, bool is_summary)
 {
@@ -99,7 +125,7 @@ static json_t *whole_class(struct semester *t, json_t *stored)
 	return class;
 }
 
-/* A worksheet is older than the stored one if it lacks a submission that this has, and adds none. */
+/* A worksheet is older than the stored one if it lacks a submission that this has or was saved earlier, and adds none. */
 static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 {
 	json_t *by_participant = json_object(), *row;
@@ -108,7 +134,9 @@ static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 		if (json_get(row, "moodle_id"))
 			json_object_set(by_participant, person_get(row, "moodle_id"), row);
 	list_foreach(roster, row) {
-		int64_t known_s = timestamp_seconds(json_get(by_participant, person_get(row, "moodle_id")), "submitted");
+		const json_t *known = json_get(by_participant, person_get(row, "moodle_id"));
+		int64_t known_s = timestamp_seconds(known, "submitted");
+		lacks |= is_saved_earlier(row, known, ROSTER_SAVED "grade");
 		adds |= timestamp_seconds(row, "submitted") > known_s;
 		lacks |= timestamp_seconds(row, "submitted") < known_s && !json_get(row, UNREADABLE_TIME);
 	}

@@ -169,6 +169,15 @@ static bool is_not_assigned(const struct csv_table *t, size_t row, const json_t 
 	return json_is_string(cell) && strcasecmp(json_string_value(cell), "N/A") == 0;
 }
 
+/* In Canvas's gradebook, it follows the header or a row of posting policies. Otherwise there is no such row. */
+static size_t points_row(const struct csv_table *t)
+{
+	for (size_t row = t->header_row + 1; row <= t->header_row + 2; row++)
+		if (strstr(csv_cell(json_array_get(t->rows, row), 0), "Points Possible"))
+			return row;
+	return SIZE_MAX;
+}
+
 /* A spreadsheet's error is no ID or name. But where it hides a date or a grade, that is unreadable, and not absent. */
 static void read_cells(const struct csv_table *t, size_t row, json_t *person)
 {
@@ -176,8 +185,8 @@ static void read_cells(const struct csv_table *t, size_t row, json_t *person)
 	const char *field;
 	json_t *column;
 	json_object_foreach(t->header, field, column) {
-		const char *cell = csv_table_get(t, row, field);
-		if (starts_with(field, ROSTER_SCORE))
+		const char *cell = csv_table_get(t, starts_with(field, ROSTER_MAXIMUM) ? points_row(t) : row, field);
+		if (strchr(field, ' '))
 			json_object_set_new(person, field, json_string(is_not_assigned(t, row, column) ? "N/A" : cell));
 		else if (!word_in(cell, "#N/A #REF! #VALUE! #NAME?") || word_in(field, "submitted status due cutoff grade"))
 			person_set(person, field, cell);
@@ -256,12 +265,14 @@ static void find_score_column(const struct csv_table *t, const char *field, cons
 static void find_score_columns(const struct csv_table *t, const struct roster_score *scores)
 {
 	for (; scores->name; scores++) {
-		char *field = xasprintf(ROSTER_SCORE "%s", scores->name);
+		char *maximum = xasprintf(ROSTER_MAXIMUM ROSTER_SCORE "%s", scores->name);
+		const char *field = maximum + strlen(ROSTER_MAXIMUM);
 		find_score_column(t, field, scores->name, is_same_text);
 		find_score_column(t, field, scores->title, is_same_text);
 		find_score_column(t, field, scores->title, same_title);
 		find_score_column(t, field, scores->name, same_title);
-		free(field);
+		json_object_set(t->header, maximum, json_get(t->header, field));
+		free(maximum);
 	}
 }
 

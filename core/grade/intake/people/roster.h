@@ -6,6 +6,11 @@
 
 /* Followed by a roster_score's name: the field with that cell. */
 #define ROSTER_SCORE "score "
+/* Each is followed by such a field, or by Moodle's "grade". Times are in ns (wall_clock.h), as strings. */
+#define ROSTER_SAVED "saved " /* when the latest file with this cell was saved */
+#define ROSTER_SINCE "since " /* the same for the last file in which the cell was different; absent if none was */
+#define ROSTER_MAXIMUM "maximum " /* the column's "Points Possible" in Canvas */
+/* All of these fields, and the next two, have a space in their names, which no other field has. */
 
 /* Followed by a lab: "yes" if the platform has excused the student from it, ROSTER_NOT_ASSIGNED if it does not ask
  * them for that work, and otherwise "". */

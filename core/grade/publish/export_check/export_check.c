@@ -48,13 +48,7 @@ static void add_repair(struct checker *c, struct export_finding *f, const char *
 /* The labs that are exported, as an option. */
 static const char *labs_option(const struct checker *c)
 {
-	const char *option = "--labs", *separator = " ";
-	for (const struct semester_lab *lab = c->term->lab; lab < c->term->lab + c->term->labs_n; lab++)
-		if (lab->named) {
-			option = arena_printf(c->arena, "%s%s%s", option, separator, lab->name);
-			separator = ",";
-		}
-	return option;
+	return arena_printf(c->arena, "--labs %s", labs_list(c->term, c->named));
 }
 
 static bool is_confirmed(struct checker *c, struct hold hold)
@@ -460,7 +454,7 @@ static void report_stored_hold(struct checker *c, const json_t *hold, const char
 	const struct doubt_advice advice = {
 		.repair = f.fails ? "To read Canvas again, push, or pass its download with --times URL." : NULL,
 		.confirm = json_get(hold, "key") ? "To export them" : NULL, .code = code_of(hold) };
-	f.problem = arena_printf(c->arena, "%s, as of the last read from Canvas: %s", labs_option(c) + strlen("--labs "),
+	f.problem = arena_printf(c->arena, "%s, as of the last read from Canvas: %s", labs_list(c->term, c->named),
 		json_text(hold, "problem"));
 	for (size_t i = 0; i < c->check->n; i++)
 		if (strcmp(c->check->finding[i].problem, f.problem) == 0) {

@@ -17,11 +17,12 @@ struct score_case {
 	struct push_plan *canvas; /* NULL unless this run has read Canvas */
 
 	/* Set by score_case_prepare. */
+	const char *column; /* the roster's field with the score in Canvas's gradebook */
 	const json_t *former_scores, *former_totals;
 	json_t *stray_extensions, *stray_times; /* as semester_find_students_again maps these names */
 	json_t *runs_after_roster;              /* as keys: the run that stored the lab's roster, and the later ones */
 	json_t *timed_runs;                     /* as keys: the runs for whose download the instructor has given times */
-	bool spans_worksheets, has_unnamed_members;
+	bool spans_worksheets, has_unnamed_members, has_late_marks;
 
 	const struct student_result *row;
 	const struct student *student;
@@ -68,14 +69,14 @@ struct push_rule {
 /* In the order in which they apply. Ends with a row without a function. */
 extern const struct push_rule push_rules[];
 
-/* --- former_scores.c: the scores that the gradebook has had, to tell them from those that were entered on a
- * platform --- */
+/* --- former_scores.c: the scores that dlab has exported, to tell them from those that were entered on a platform --- */
 
-/* For one named lab, or with labs_n for their total. The term owns the result. NULL and an error. */
-const json_t *former_scores_find(struct semester *, size_t only_lab, struct err *);
-/* Larger the more recently the student had this score; 0 if they never did. */
+/* For each student, an object with a member for each exported total of these labs. `local` has the local facts. The
+ * term owns the result. NULL and an error. */
+json_t *former_scores_find(struct semester *, const json_t *local, uint64_t labs, struct err *);
+/* When this score of the student was last exported (wall_clock.h); 0 if it never was. */
 int64_t former_scores_last_had(struct semester *, const json_t *former, const struct student *, double points);
-/* How many different scores the student has had. */
-int64_t former_scores_count(struct semester *, const json_t *former, const struct student *);
+/* Notes the scores and totals that this run exports. Call it when all holds are known. */
+int former_scores_store(const struct class_results *, const json_t *local, struct err *);
 
 #endif

@@ -3,8 +3,9 @@
 #include <assert.h>
 
 #include "compare.h"
-#include "push_plan.h"
+#include "export_rules.h"
 #include "records.h"
+#include "score_tables.h"
 
 static_assert(SEMESTER_LABS_MAX <= 64, "a set of labs must fit 64 bits");
 
@@ -16,20 +17,6 @@ struct recall {
 	uint64_t own;   /* the run's labs */
 	json_t *visited; /* sets of labs, as keys */
 };
-
-/* The set for "a,b", which may be followed by a space. Empty if the term lacks one of them. */
-static uint64_t parse_labs(struct semester *t, const char *list)
-{
-	char *rest = semester_printf(t, "%.*s", (int)strcspn(list, " "), list);
-	uint64_t labs = 0;
-	for (const char *name; (name = strsep(&rest, ","));) {
-		size_t lab = semester_lab_named(t, name);
-		if (lab == t->labs_n)
-			return 0;
-		labs |= LAB_BIT(lab);
-	}
-	return labs;
-}
 
 /* Labs that came in one download are one assignment on the platform. */
 static uint64_t graded_together(const struct semester *t, size_t lab)
@@ -46,31 +33,11 @@ static uint64_t graded_together(const struct semester *t, size_t lab)
 	return labs;
 }
 
-/* The --assignment that these labs were last exported with; or NULL. */
-static const char *title_of(const struct recall *r, uint64_t labs)
+static void name_labs(struct semester *t, const json_t *named, uint64_t labs)
 {
-	const char *list;
-	json_t *options;
-	json_object_foreach(json_get(json_get(r->local, "options"), "by_labs"), list, options)
-		if (parse_labs(r->term, list) == labs)
-			return json_get_string(options, "assignment", NULL);
-	return NULL;
-}
-
-/* Returns the names, with commas. */
-static const char *name_labs(struct semester *t, uint64_t labs)
-{
-	json_t *named = semester_object(t);
-	const char *list = "";
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	for (size_t lab = 0; lab < t->labs_n; lab++)
 		t->lab[lab].named = labs & LAB_BIT(lab);
-		if (t->lab[lab].named) {
-			json_object_set_new(named, t->lab[lab].name, json_true());
-			list = semester_printf(t, "%s%s%s", list, *list ? "," : "", t->lab[lab].name);
-		}
-	}
 	t->named = named;
-	return list;
 }
 
 /* False if the student already has this hold, or needs no score. */
@@ -85,8 +52,9 @@ static bool note_hold(struct semester *t, const struct score_hold *h)
 	return true;
 }
 
-static void report(struct recall *r, const struct export_check *other, uint64_t labs, const char *list)
+static void report(struct recall *r, const struct export_check *other, uint64_t labs)
 {
+	const char *list = labs_list(r->term, labs);
 	struct arena *a = &r->results->arena;
 	struct export_finding f = { .effect = "Still held" };
 	bool is_part = (labs & r->own) == labs;
@@ -112,17 +80,22 @@ static void report(struct recall *r, const struct export_check *other, uint64_t 
 static int check_export(struct recall *r, uint64_t labs, struct err *e)
 {
 	struct semester *t = r->term;
-	const char *key = semester_printf(t, "%llx", (unsigned long long)labs);
+	const char *key = labs_list(t, labs);
 	if (!labs || json_get(r->visited, key))
 		return 0;
-	json_object_set_new(r->visited, key, json_true());
-	const char *list = name_labs(t, labs);
-	struct export_check other = { .out = r->check->out, .codes = (const char *[]){ NULL }, .title = title_of(r, labs) };
+	keys_add(r->visited, key);
+	json_t *named = semester_object(t);
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		if (labs & LAB_BIT(lab))
+			keys_add(named, t->lab[lab].name);
+	name_labs(t, named, labs);
+	struct export_check other = { .out = r->check->out, .codes = (const char *[]){ NULL },
+		.title = labs_title(t, r->local, labs, NULL) };
 	struct class_results rows;
 	class_results_read(&rows, t, false, NULL);
 	int rc = export_check_run(&other, &rows, e);
 	if (rc == 0)
-		report(r, &other, labs, list);
+		report(r, &other, labs);
 	for (size_t i = 0; i < t->students_n && (labs & r->own) == labs; i++)
 		r->results->withheld[i] |= rows.withheld[i];
 	class_results_done(&rows);
@@ -138,12 +111,12 @@ static int check_other_exports(struct recall *r, struct err *e)
 	json_t *holds;
 	int rc = 0;
 	if (knows_own)
-		json_object_set_new(r->visited, semester_printf(r->term, "%llx", (unsigned long long)r->own), json_true());
+		keys_add(r->visited, labs_list(r->term, r->own));
 	for (size_t lab = 0; lab < r->term->labs_n && rc == 0; lab++)
 		rc = check_export(r, graded_together(r->term, lab), e);
 	json_object_foreach(r->local, key, holds)
 		if (rc == 0 && json_array_size(holds) && starts_with(key, prefix))
-			rc = check_export(r, parse_labs(r->term, key + strlen(prefix)), e);
+			rc = check_export(r, labs_parse(r->term, key + strlen(prefix)), e);
 	return rc;
 }
 
@@ -163,8 +136,7 @@ int open_holds_find(struct export_check *check, struct class_results *results, s
 	json_t *warnings = t->warnings;
 	t->warnings = semester_own(t, json_array());
 	int rc = r.local ? check_other_exports(&r, e) : -1;
-	name_labs(t, r.own);
-	t->named = named;
+	name_labs(t, named, r.own);
 	t->warnings = warnings;
-	return rc;
+	return rc == 0 ? former_scores_store(results, r.local, e) : rc;
 }

@@ -307,7 +307,7 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 		p->policy_status = p->assignment.canvas.status;
 	}
 	const json_t *local = semester_facts(r->term, FACT_LOCAL, e);
-	p->former_scores = local ? former_scores_find(r->term, r->term->labs_n, e) : NULL;
+	p->former_scores = local ? former_scores_find(r->term, local, semester_named_labs(r->term), e) : NULL;
 	if (!p->former_scores || (!p->has_other_files && note_unnamed_members(p, e) != 0))
 		return -1;
 	find_other_lab(p, local);

@@ -1,6 +1,7 @@
 #include "export_rules.h"
 
 #include <math.h>
+#include <stdlib.h>
 
 #include "adjustments.h"
 #include "csv.h"
@@ -196,9 +197,16 @@ bool due_dates_differ(struct semester *t, const struct student_lab *s, const str
 	return true;
 }
 
+/* If Canvas's download marks some work as late, the assignment has a due date there, which the other work has met.
+ * With a token, dlab knows that date. */
 static bool later_due_date(const struct score_case *c, struct doubt *d)
 {
-	return due_dates_differ(c->term, c->in, &c->in->platform_due, true, d);
+	const struct attempt *a = c->in->counted;
+	const struct platform_due met = { TIME_CANVAS, "", a->submitted.value, INT64_MAX };
+	bool is_on_time = c->has_late_marks && json_get(a->identity, "canvas") && !is_late_in_canvas(c) &&
+		a->submitted.kind == TIME_EXACT && !json_get(c->in->roster_row, ROSTER_CANVAS_DUE) &&
+		strcmp(a->submitted.source, TIME_INSTRUCTOR) == 0;
+	return due_dates_differ(c->term, c->in, is_on_time ? &met : &c->in->platform_due, true, d);
 }
 
 static bool earlier_due_date(const struct score_case *c, struct doubt *d)
@@ -377,51 +385,71 @@ static const char *advise_on_points(const struct score_case *c, double total)
 		format(c, "{\"labs\": {%s}} in ./grade.json (or your --rubric file)", labs);
 }
 
+/* Canvas itself is more recent than its exported gradebook. */
+static const char *canvas_field(const struct score_case *c, const char *prefix)
+{
+	return c->canvas ? "" : person_get(c->in->roster_row, format(c, "%s%s", prefix, c->column));
+}
+
 static bool other_maximum(const struct score_case *c, struct doubt *d)
 {
-	const char *text = person_get(c->in->roster_row, "maximum");
+	bool in_moodle = json_get(c->in->roster_row, "moodle_id") && !c->spans_worksheets;
+	const char *text = in_moodle ? person_get(c->in->roster_row, "maximum") : canvas_field(c, ROSTER_MAXIMUM);
 	double theirs = grade_round(csv_decimal(text));
-	double ours = grade_round(assignment_total(c->results, c->results->possible));
-	if (!*text || !json_get(c->in->roster_row, "moodle_id") || c->spans_worksheets || theirs == ours || ours == 0)
+	double ours = grade_round(in_moodle || c->title ? assignment_total(c->results, c->results->possible) :
+		lab_of(c)->possible);
+	if (!*text || theirs == ours || ours == 0)
 		return false;
 	if (isnan(theirs)) {
 		d->facts[0] = text;
 		d->problem = format(c, "cannot read the maximum grade \"%s\" in Moodle's worksheet", text);
-		return true;
+		return in_moodle;
 	}
 	*d = (struct doubt){ .facts = { format(c, "%g", theirs), format(c, "%g", ours) },
 		.former = { advise_on_points(c, theirs) } };
-	d->problem = format(c, "the Moodle assignment has a maximum grade of %g, but the scores are out of %g. Set the "
-		"points with %s", theirs, ours, d->former[0]);
+	d->problem = format(c, "the %s assignment has a maximum grade of %g, but the scores are out of %g. Set the "
+		"points with %s", in_moodle ? "Moodle" : "Canvas", theirs, ours, d->former[0]);
 	return true;
 }
 
 /* --- what an import would overwrite --- */
 
-static bool is_entered(const struct score_case *c, const char *cell, bool is_total, struct doubt *d)
+static double own_points(const struct score_case *c, bool is_total)
 {
-	double theirs = grade_round(csv_decimal(cell));
-	double ours = grade_round(is_total ? assignment_total(c->results, c->row->points) : c->in->points);
+	return grade_round(is_total ? assignment_total(c->results, c->row->points) : c->in->points);
+}
+
+/* A cell is dlab's own only if dlab has exported that score since it last saw something else there. So a score that
+ * was only provisional, or that the platform has shown to be replaced, counts as entered by hand. */
+static bool is_entered(const struct score_case *c, const char *field, bool is_total, struct doubt *d)
+{
+	const json_t *row = c->in->roster_row, *former = is_total ? c->former_totals : c->former_scores;
+	const char *cell = person_get(row, field);
+	double theirs = grade_round(csv_decimal(cell)), ours = own_points(c, is_total);
 	if (!*cell || theirs == ours)
 		return false;
 	d->detail = format(c, "%s there, %.9g here", cell, ours);
 	d->facts[0] = cell;
-	d->facts[1] = person_get(c->in->roster_row, "modified");
-	return !former_scores_last_had(c->term, is_total ? c->former_totals : c->former_scores, c->student, theirs);
+	d->facts[1] = person_get(row, "modified");
+	d->facts[2] = person_get(row, format(c, ROSTER_SINCE "%s", field));
+	if (former_scores_last_had(c->term, former, c->student, theirs) <= atoll(d->facts[2]))
+		return true;
+	int64_t exported_ns = former_scores_last_had(c->term, former, c->student, ours);
+	if (exported_ns && exported_ns < atoll(person_get(row, format(c, ROSTER_SAVED "%s", field))))
+		warning_add(c->term->warnings, "%s: the platform has an earlier score of %s (%s), which an import replaces. If "
+			"someone typed it in again, enter it as the item `score`", lab_of(c)->name, c->row->who, d->detail);
+	return false;
 }
 
 static bool entered_in_moodle(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "someone has entered or changed scores in Moodle";
-	return !(c->spans_worksheets && c->title) &&
-		is_entered(c, person_get(c->in->roster_row, "grade"), !c->spans_worksheets, d);
+	return !(c->spans_worksheets && c->title) && is_entered(c, "grade", !c->spans_worksheets, d);
 }
 
-/* Canvas itself is more recent than its exported gradebook. */
 static const char *canvas_cell(const struct score_case *c)
 {
-	const char *cell = c->canvas ? "" :
-		person_get(c->in->roster_row, format(c, ROSTER_SCORE "%s", c->title ? c->title : lab_of(c)->name));
+	const char *cell = canvas_field(c, "");
 	return strcasecmp(cell, "N/A") == 0 && !c->in->excuse ? "" : cell; /* then the whole column is hidden */
 }
 
@@ -456,20 +484,19 @@ static bool was_missing_in_canvas(const struct score_case *c)
 static bool lowered_in_canvas(const struct score_case *c, struct doubt *d)
 {
 	const json_t *former = c->title ? c->former_totals : c->former_scores;
-	double theirs = csv_decimal(canvas_cell(c));
-	double ours = grade_round(c->title ? assignment_total(c->results, c->row->points) : c->in->points);
+	double theirs = csv_decimal(canvas_cell(c)), ours = own_points(c, c->title);
 	if (late_has_cost(c->in->late) || lateness_is_forgiven(c->term, c->in, 0, 0)) /* Canvas must not deduct */
 		return false;
 	d->problem = "Canvas has lowered the scores of some late work, probably by its late policy, and keeps them";
 	return is_late_in_canvas(c) && theirs > 0 && theirs < ours && !export_predates_work(c) &&
-		former_scores_count(c->term, former, c->student) == 1 &&
-		former_scores_last_had(c->term, former, c->student, ours) && is_entered(c, canvas_cell(c), c->title, d);
+		json_object_size(json_array_get(former, (size_t)(c->student - c->term->student))) == 1 &&
+		former_scores_last_had(c->term, former, c->student, ours) && is_entered(c, c->column, c->title, d);
 }
 
 static bool entered_in_canvas(const struct score_case *c, struct doubt *d)
 {
-	if (excused_in_canvas(c, d) || unassigned_in_canvas(c, d) || lowered_in_canvas(c, d) ||
-	    !is_entered(c, canvas_cell(c), c->title, d))
+	if (!*canvas_cell(c) || excused_in_canvas(c, d) || unassigned_in_canvas(c, d) || lowered_in_canvas(c, d) ||
+	    !is_entered(c, c->column, c->title, d))
 		return false;
 	if (was_missing_in_canvas(c)) {
 		warning_add(c->term->warnings, "Canvas has a 0 for %s, probably for missing work, which the new score "
@@ -540,7 +567,7 @@ const struct score_rule score_rules[] = {
 	{ unknown_slip_days, RULE_WORK, { "Grade that assignment here, or add its folder", "--merge FOLDER", KEEP,
 	  .code = "unknown-slip-days" } },
 	{ missing_mark, RULE_SCORE, { "Enter them", "--adjust FILE", "To count them as 0", .code = "missing-points" } },
-	{ other_maximum, RULE_SCORE, { "After a change in Moodle, pass the new worksheet", "--roster WORKSHEET",
+	{ other_maximum, RULE_SCORE, { "After a change on the platform, pass its new worksheet or export", "--roster FILE",
 	  "To export the scores unscaled", .code = "other-maximum" } },
 	{ unmatched_in_canvas, RULE_WORK, { "Export that gradebook again", "--roster FILE", KEEP,
 	  .code = "unmatched-work" } },
@@ -629,16 +656,20 @@ int score_case_prepare(struct score_case *c, struct err *e)
 	struct semester *t = c->term;
 	c->timed_runs = semester_object(t);
 	for (size_t i = 0, seen = 0; i < t->attempts_n; i++)
-		if (t->attempt[i].lab == c->lab)
+		if (t->attempt[i].lab == c->lab) {
 			json_object_set_new(c->timed_runs, first_timed_run(&t->attempt[i], !seen++), json_true());
+			c->has_late_marks |= json_get(t->attempt[i].identity, "late") != NULL;
+		}
 	const json_t *local = semester_facts(t, FACT_LOCAL, e);
 	if (!local)
 		return -1;
 	c->has_unnamed_members = json_get(local, format(c, FACT_UNNAMED_MEMBERS "%s", lab_of(c)->name));
+	c->column = format(c, ROSTER_SCORE "%s",
+		c->title ? c->title : labs_title(t, local, LAB_BIT(c->lab), lab_of(c)->name));
 	if (lab_of(c)->named && lab_of(c)->roster) {
 		c->spans_worksheets = score_tables_span_worksheets(t);
-		c->former_scores = former_scores_find(t, c->lab, e);
-		c->former_totals = former_scores_find(t, t->labs_n, e);
+		c->former_scores = former_scores_find(t, local, LAB_BIT(c->lab), e);
+		c->former_totals = former_scores_find(t, local, semester_named_labs(t), e);
 		c->runs_after_roster = find_runs_after_roster(c, e);
 		if (!c->former_scores || !c->former_totals || !c->runs_after_roster)
 			return -1;
