@@ -488,7 +488,8 @@ static void warn_of_forgiven_lateness(struct semester *t, size_t lab)
 
 static bool has_column(struct grade_session *s, const char *title)
 {
-	return s->o.roster && json_get(json_array_get(s->in.roster, 0), arena_printf(&s->class.arena, ROSTER_SCORE "%s", title));
+	const char *field = arena_printf(&s->class.arena, ROSTER_SCORE "%s", title);
+	return s->o.roster && json_get(json_array_get(s->in.roster, 0), field);
 }
 
 /* canvas.csv overwrites what Canvas has, so a run that could not compare the two says so. An export without --labs is
@@ -503,7 +504,7 @@ static void warn_of_unchecked_import(struct grade_session *s, const struct class
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
 		bool has_title = lab->named && o->assignment;
 		const char *name = has_title ? o->assignment : grade_own_column(s, lab->name);
-		const char *title = name == lab->name && lab->assignment && lab->assignment->title ? lab->assignment->title : name;
+		const char *title = name == lab->name && lab->assignment ? lab->assignment->title : NULL;
 		const char *labs = has_title ? labs_list(t, semester_named_labs(t)) : lab->name;
 		if (lab->named)
 			warn_of_forgiven_lateness(t, (size_t)(lab - t->lab));
@@ -512,7 +513,7 @@ static void warn_of_unchecked_import(struct grade_session *s, const struct class
 		if (is_export)
 			warning_add(s->class.warnings, "%s: %s has no column \"%s\". Pass it again with --labs %s "
 				"--assignment \"TITLE\", using its title in Canvas", lab->named ? problem :
-				"this run did not check an earlier assignment against Canvas", o->roster, title, labs);
+				"this run did not check an earlier assignment against Canvas", o->roster, title ? title : name, labs);
 		else
 			warning_add(s->class.warnings, "%s. Use --push, or pass a current export of Canvas's gradebook with "
 				"--roster", problem);
@@ -527,8 +528,8 @@ static void warn_of_stale_worksheet(struct grade_session *s, const struct semest
 		return;
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++)
 		if (lab->named && json_get(json_array_get(lab->roster, 0), "moodle_id"))
-			warning_add(s->class.warnings, "moodle-worksheet.csv is based on the worksheet of an earlier run, and Moodle "
-				"skips every student whose grade has changed since then, even by your last upload. Pass a fresh "
+			warning_add(s->class.warnings, "moodle-worksheet.csv is based on the worksheet of an earlier run, and "
+				"Moodle skips every student whose grade has changed since then, even by your last upload. Pass a fresh "
 				"worksheet with --roster before you upload it");
 }
 

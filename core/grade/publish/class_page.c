@@ -51,7 +51,7 @@ static int find_rows(struct view *v, struct err *e)
 	bool chosen[CLASS_LABS_MAX] = { 0 };
 	chosen[v->position] = true;
 	v->row = arena_alloc(&v->arena, (r->n + 1) * sizeof *v->row);
-	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
+	rows_foreach(r, s) {
 		const struct student_lab *work = &s->student->lab[v->position];
 		if (!work->scored && !work->problem && !work->ungraded)
 			continue;
@@ -222,7 +222,7 @@ static void add_warnings(struct buf *b, const struct class_results *r, const jso
 	}
 	buf_str(b, json_object_size(groups) ? "</ul>\n" : "");
 	json_decref(groups);
-	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
+	rows_foreach(r, s)
 		if (student_new_grader_error(r, s, false))
 			grade_html(b, "<pre>%s</pre>\n", s->grader_error);
 }
@@ -372,7 +372,7 @@ static void add_totals_view(struct buf *b, const struct class_results *r)
 	for (size_t k = 0; k <= r->labs_n; k++)
 		grade_html(b, "<th class=\"n\"><button>%s</button></th>", k < r->labs_n ? r->lab[k] : "Total");
 	buf_str(b, "</tr></thead>\n<tbody>\n");
-	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
+	rows_foreach(r, s) {
 		buf_str(b, "<tr>");
 		add_name_cell(b, s, &r->term->arena);
 		bool has_hold = false;
@@ -403,7 +403,7 @@ static int add_views(struct buf *b, const struct class_results *r, const char *f
 	const struct semester *t = r->term;
 	size_t shown[CLASS_LABS_MAX], n = 0, first = 0;
 	int rc = 0;
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		if (has_work(t, lab)) {
 			first = t->lab[lab].named ? n : first;
 			shown[n++] = lab;

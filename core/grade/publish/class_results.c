@@ -15,7 +15,7 @@
 uint64_t semester_named_labs(const struct semester *t)
 {
 	uint64_t labs = 0;
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		labs |= t->lab[lab].named ? LAB_BIT(lab) : 0;
 	return labs;
 }
@@ -79,7 +79,7 @@ struct student_result student_in_labs(const struct class_results *r, const struc
 	struct student_result part = *row;
 	struct student *student = memcpy(arena_alloc(a, sizeof *student), row->student, sizeof *student);
 	student->lab = arena_zero(a, (r->term->labs_n + 1) * sizeof *student->lab);
-	for (size_t lab = 0; lab < r->term->labs_n; lab++)
+	labs_foreach(r->term, lab)
 		if (chosen[lab])
 			student->lab[lab] = row->student->lab[lab];
 	part.student = student;
@@ -91,7 +91,7 @@ struct file_list student_notes(const struct class_results *r, const struct stude
 {
 	struct file_list notes = { 0 };
 	json_t *seen = json_object(), *note;
-	for (size_t lab = 0; lab < r->term->labs_n; lab++) {
+	labs_foreach(r->term, lab) {
 		const struct attempt *shown = student_shown_attempt(&row->student->lab[lab]);
 		for (size_t i = 0; shown && (note = record_element(shown->entry, "notes", i)); i++) {
 			const char *text = json_text(note, "text");
@@ -162,7 +162,7 @@ static void find_problems(struct class_results *r, struct student_result *row)
 {
 	const struct semester *t = r->term;
 	bool scored = false, scored_elsewhere = false;
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		const struct student_lab *s = &row->student->lab[lab];
 		const char *problem = s->problem ? s->problem : s->ungraded ? s->ungraded->problem : NULL;
 		bool of_run = json_object_size(t->download) ? s->ungraded && s->ungraded->current : t->lab[lab].named;
@@ -200,7 +200,7 @@ static int most_failed_first(const void *a, const void *b)
 
 static bool has_named_score(const struct semester *t, const struct student *s)
 {
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		if (t->lab[lab].named && s->lab[lab].scored)
 			return true;
 	return false;
@@ -219,7 +219,7 @@ static void fill_column(struct class_results *r, size_t lab)
 	size_t k = lab_column(r, of->name);
 	r->assigned[k] = of->named;
 	r->possible[k] = of->possible;
-	for (struct student_result *row = r->student; row < r->student + r->n; row++) {
+	rows_foreach(r, row) {
 		const struct student_lab *s = &row->student->lab[lab];
 		if (*row->problem)
 			continue;
@@ -263,9 +263,9 @@ int class_results_read(struct class_results *r, struct semester *t, bool is_tota
 	*r = (struct class_results){ .term = t, .is_total = is_total };
 	arena_init(&r->arena);
 	class_rows_find(r);
-	for (struct student_result *row = r->student; row < r->student + r->n; row++)
+	rows_foreach(r, row)
 		find_problems(r, row);
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		fill_column(r, lab);
 	for (struct student_result *row = r->student; row < r->student + r->n && rc == 0; row++)
 		rc = e && !*row->problem ? read_verdicts(r, row, e) : 0;
@@ -297,7 +297,7 @@ static const char *shown_entry(const struct student_result *row, size_t lab)
 static json_t *shown_entries(struct class_results *r, size_t lab)
 {
 	json_t *entries = semester_object(r->term);
-	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
+	rows_foreach(r, row) {
 		const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);
 		if (!a || a->new_name)
 			continue;
@@ -316,12 +316,12 @@ int class_results_find_similar(struct class_results *r, struct err *e)
 {
 	struct semester *t = r->term;
 	int rows = 0;
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		const json_t *similar = semester_own(t,
 			look_similar(t->ledger.book, t->lab[lab].name, shown_entries(r, lab), e));
 		if (!similar)
 			return -1;
-		for (struct student_result *row = r->student; row < r->student + r->n; row++) {
+		rows_foreach(r, row) {
 			row->similar[lab] = json_get_string(similar, shown_entry(row, lab), NULL);
 			bool is_first = row->similar[lab];
 			for (size_t earlier = 0; earlier < lab; earlier++)
@@ -364,7 +364,7 @@ void class_results_done(struct class_results *r)
 uint64_t student_exported_labs(const struct class_results *r, size_t student)
 {
 	uint64_t labs = 0;
-	for (size_t lab = 0; lab < r->term->labs_n; lab++) {
+	labs_foreach(r->term, lab) {
 		const struct student_lab *s = &r->term->student[student].lab[lab];
 		if (r->term->lab[lab].named && s->scored && !s->excuse && !s->hold_codes)
 			labs |= LAB_BIT(lab);

@@ -33,7 +33,7 @@ static bool same_results(const struct semester *t, const struct student *a, cons
 static const struct attempt *naming_attempt(const struct semester *t, const struct student *s)
 {
 	const struct attempt *best = NULL;
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		const struct attempt *a = student_shown_attempt(&s->lab[lab]);
 		bool fits = a && (!best || a > best);
 		for (size_t i = 0; fits && i < a->members_n; i++)
@@ -63,7 +63,7 @@ static json_t *exported_person(struct semester *t, size_t position)
 {
 	const struct student *s = &t->student[position];
 	json_t *person = json_object();
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		const struct attempt *a = student_shown_attempt(&s->lab[lab]);
 		if (!t->lab[lab].named)
 			continue;
@@ -93,7 +93,7 @@ static json_t *row_identity(struct semester *t, const size_t *member, size_t n)
 	json_t *identity = semester_own(t, json_pack("{s:[], s:b}", "people", "earlier", true));
 	for (size_t i = 0; i < n; i++)
 		json_array_append_new(json_get(identity, "people"), exported_person(t, member[i]));
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		const struct student_lab *s = &t->student[*member].lab[lab];
 		for (size_t i = 0; i < s->attempts_n; i++)
 			if (s->attempt[i]->current)
@@ -106,7 +106,7 @@ static json_t *row_identity(struct semester *t, const size_t *member, size_t n)
 
 static bool has_results(const struct semester *t, const struct student *s)
 {
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		if (s->lab[lab].scored || s->lab[lab].problem)
 			return true;
 	return false;
@@ -138,7 +138,7 @@ void class_rows_find(struct class_results *r)
 			.member = memcpy(arena_alloc(&r->arena, n * sizeof *member), member, n * sizeof *member) };
 	}
 	qsort(r->student, r->n, sizeof *r->student, by_name);
-	for (struct student_result *row = r->student; row < r->student + r->n; row++)
+	rows_foreach(r, row)
 		for (size_t k = 0; k < row->members_n; k++)
 			r->row_of[row->member[k]] = row;
 }
@@ -157,7 +157,7 @@ static const char *name_in_lab(struct semester *t, const struct student_result *
 
 const char *class_row_name(struct semester *t, const struct student_result *row, size_t lab)
 {
-	for (size_t other = 0; other < t->labs_n; other++) {
+	labs_foreach(t, other) {
 		const struct attempt *a = student_shown_attempt(&row->student->lab[other]);
 		if (a && strcmp(a->who, row->who) == 0)
 			return name_in_lab(t, row, lab);

@@ -16,7 +16,7 @@ uint64_t labs_parse(struct semester *t, const char *list)
 const char *labs_list(struct semester *t, uint64_t labs)
 {
 	const char *list = "";
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		if (labs & LAB_BIT(lab))
 			list = semester_printf(t, "%s%s%s", list, *list ? "," : "", t->lab[lab].name);
 	return list;

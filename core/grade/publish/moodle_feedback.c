@@ -40,7 +40,7 @@ static int add_page(struct feedback *f, const char *number, const struct student
 static size_t group_lab(const struct semester *t)
 {
 	const json_t *row;
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		for (size_t i = 0; t->lab[lab].named && (row = json_array_get(t->lab[lab].roster, i)); i++)
 			if (json_get(row, "moodle_id") && json_get(row, "group"))
 				return lab;

@@ -84,7 +84,7 @@ int output_files_record(struct class_results *r, struct err *e)
 		add_hashes(hashes, t, "canvas", r->imports.path[i]);
 		add_hashes(hashes, t, "moodle", r->imports.path[i]);
 	}
-	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
+	rows_foreach(r, row) {
 		add_hashes(hashes, t, semester_printf(t, "students/%s/", row->who), STUDENT_FILES);
 		add_hashes(hashes, t, semester_printf(t, HIDDEN_FOLDER "/%s/", row->who), "index.html");
 	}

@@ -198,7 +198,7 @@ static const struct push_target *sharing_group(struct platform *p, const struct 
 	uint64_t versions[2] = { 0 };
 	if (!is_shared(s->reached) && !(s->to->group && canvas_grades_groups_together(&p->plan->assignment)))
 		return NULL;
-	for (const struct push_target *t = p->plan->target; t < p->plan->target + p->plan->n; t++) {
+	targets_foreach(p->plan, t) {
 		struct buf html = BUF_EMPTY;
 		if (t != s->to && !is_reached(s, t) && !(t->group && t->group == s->to->group))
 			continue;
@@ -291,7 +291,7 @@ int push_scores(struct push_plan *plan, struct push_report *report, struct err *
 		.report = report };
 	struct buf remaining = BUF_EMPTY;
 	int rc = *plan->error.text ? err_set(e, "%s", plan->error.text) : 0;
-	for (const struct push_target *t = plan->target; t < plan->target + plan->n; t++) {
+	targets_foreach(plan, t) {
 		if (!push_target_is_ready(plan, t))
 			continue;
 		size_t before = p.sent_n;

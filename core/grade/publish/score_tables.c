@@ -109,7 +109,7 @@ static const char *held_cell(const struct class_results *r, const struct student
 static void make_plain(struct table *t)
 {
 	bool has_holds = false, has_roster = false;
-	for (size_t i = 0; i < t->class->term->labs_n; i++)
+	labs_foreach(t->class->term, i)
 		has_roster |= t->class->term->lab[i].roster != NULL;
 	for (size_t i = 0; i < t->class->n; i++)
 		has_holds |= *held_cell(t->class, &t->class->student[i]) != '\0';
@@ -117,7 +117,7 @@ static void make_plain(struct table *t)
 	for (size_t i = 0; has_roster && i < ARRAY_LEN(roster_columns); i++)
 		add_cell(t, roster_columns[i][0]);
 	buf_str(&t->text, has_holds ? ",held\n" : "\n");
-	for (const struct student_result *s = t->class->student; s < t->class->student + t->class->n; s++) {
+	rows_foreach(t->class, s) {
 		if (*s->problem)
 			continue;
 		const char *held = held_cell(t->class, s);
@@ -212,9 +212,9 @@ static void make_moodle(struct table *t)
 /* Participant numbers are valid in only one Moodle assignment. */
 bool score_tables_span_worksheets(const struct semester *term)
 {
-	for (const struct student *s = term->student; s < term->student + term->students_n; s++) {
+	students_foreach(term, s) {
 		const char *previous = NULL;
-		for (size_t lab = 0; lab < term->labs_n; lab++) {
+		labs_foreach(term, lab) {
 			const char *id = person_get(s->lab[lab].roster_row, "moodle_id");
 			if (!term->lab[lab].named || (!s->lab[lab].attempts_n && !*id))
 				continue;

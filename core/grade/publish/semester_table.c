@@ -20,7 +20,7 @@ static void add_row(struct buf *b, struct semester *t, const struct student *s, 
 		buf_char(b, ',');
 		csv_add_field(b, person_get(s->person, person_columns[i][1]));
 	}
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		const struct student_lab *in = &s->lab[lab];
 		if (absence_label(in)) {
 			buf_printf(b, ",%s", absence_label(in));
@@ -48,12 +48,12 @@ int semester_table_write(const struct class_results *r, struct err *e)
 	buf_str(&b, "student");
 	for (size_t i = 0; i < ARRAY_LEN(person_columns); i++)
 		buf_printf(&b, ",%s", person_columns[i][0]);
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		buf_printf(&b, ",%s", t->lab[lab].name);
 	buf_str(&b, ",total,of,percent,slip_days_used,folder\n");
 	for (size_t i = 0; i < t->students_n; i++) {
 		bool listed = r->row_of[i];
-		for (size_t lab = 0; lab < t->labs_n; lab++)
+		labs_foreach(t, lab)
 			listed |= t->student[i].lab[lab].roster_row || t->student[i].lab[lab].excuse;
 		if (listed && !t->student[i].is_test_student)
 			add_row(&b, t, &t->student[i], r->row_of[i] ? r->row_of[i]->who : "");

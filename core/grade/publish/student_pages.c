@@ -106,7 +106,7 @@ static struct student_report report_of(const struct class_results *r, const stru
 	struct student_report report = { .who = row->who, .problem = row->grader_error && *row->problem ?
 		row->grader_error : row->problem, .late_factor = 1, .rubric = semester_own(t, rubric),
 		.n = student_grades(r, row, a, g, e), .name = student_names(row, a) };
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		json_t *late = row->student->lab[lab].late;
 		note_attempts(t, row, lab, a, &notes);
 		if (t->course) {
@@ -156,12 +156,12 @@ static struct student_report feedback_report(const struct class_results *r, cons
 {
 	const struct semester *t = r->term;
 	bool named[CLASS_LABS_MAX] = { 0 };
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		named[lab] = t->lab[lab].named;
 	const struct student_result part = student_in_labs(r, row, named, a);
 	const struct file_list notes = student_notes(r, &part, NOTE_REPAIR | NOTE_ATTENTION, a);
 	const char *about = t->course ? t->course->title : "";
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		about = append(a, about, ", ", named[lab] ? t->lab[lab].name : "");
 	struct student_report report = report_of(r, &part, notes, g, a, e);
 	int kept = 0;

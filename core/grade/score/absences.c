@@ -125,7 +125,7 @@ void absences_find(struct semester *t)
 	find_test_student(t);
 	for (size_t i = 0; i < t->students_n; i++)
 		excuse_after_leaving(t, &t->student[i]);
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		for (size_t i = 0; i < t->students_n; i++)
 			t->student[i].lab[lab].excuse = find_excuse(t, lab, &t->student[i]);
 		if (t->course && t->lab[lab].assignment->due.at_s)

@@ -47,7 +47,7 @@ static int find_lab(const struct semester *t, const json_t *row, size_t *lab, st
 {
 	const char *name = json_text(row, "assignment");
 	size_t n = 0;
-	for (size_t i = 0; i < t->labs_n; i++)
+	labs_foreach(t, i)
 		if (*name ? strcmp(t->lab[i].name, name) == 0 : t->lab[i].named) {
 			*lab = i;
 			n++;
@@ -246,7 +246,7 @@ static void warn_of_other_team(struct semester *t, size_t lab, const struct stud
 {
 	if (team_has_name(t, &s->lab[lab], name) || semester_last_attempt(t, lab, name))
 		return;
-	for (size_t other = 0; other < t->labs_n; other++)
+	labs_foreach(t, other)
 		if (team_has_name(t, &s->lab[other], name))
 			warning_add(t->warnings, "%s: \"%s\" is a team of %s, so the adjustment is only for %s", t->lab[lab].name,
 				name, t->lab[other].name, semester_student_label(t, s));
@@ -302,7 +302,7 @@ int adjustments_store(struct semester *t, const json_t *rows, const char *path, 
 	json_t *found[SEMESTER_LABS_MAX] = { NULL };
 	list_foreach(rows, row)
 		json_object_set(names, json_text(row, "student"), row);
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		found[lab] = semester_find_students(t, lab, names);
 	list_foreach(rows, row)
 		if (take_row(t, row, found, facts, e) != 0)

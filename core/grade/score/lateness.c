@@ -220,7 +220,7 @@ static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 
 int lateness_resolve(struct semester *t, struct err *e)
 {
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		if ((t->course ? extend_by_course : take_rubric_days)(t, lab, e) != 0)
 			return -1;
 		if (t->course && t->lab[lab].assignment->due.at_s)

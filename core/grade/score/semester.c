@@ -44,7 +44,7 @@ const struct student_lab *semester_find_work(struct semester *t, const json_t *r
 
 json_t *semester_rubric(struct semester *t)
 {
-	for (size_t i = 0; i < t->labs_n; i++)
+	labs_foreach(t, i)
 		if (t->lab[i].named)
 			return t->lab[i].rubric;
 	return semester_object(t);

@@ -126,7 +126,7 @@ static json_t *combine_rows(struct semester *t, json_t *first, json_t *second, b
 static void add_rosters(struct semester *t)
 {
 	json_t *row;
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		for (size_t i = 0; (row = json_array_get(t->lab[lab].roster, i)); i++) {
 			size_t at = semester_add_record(t, row, t->lab[lab].name, "");
 			struct student_lab *s = &t->student[at].lab[lab];
@@ -365,7 +365,7 @@ void semester_attempts_find(struct semester *t)
 	find_renamed_work(t);
 	semester_teams_find(t);
 	students_foreach(t, s)
-		for (size_t lab = 0; lab < t->labs_n; lab++)
+		labs_foreach(t, lab)
 			json_object_update(s->person, s->lab[lab].roster_row);
 	student_joins_finish(t);
 	json_decref(related);

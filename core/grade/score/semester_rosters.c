@@ -125,7 +125,7 @@ static json_t *whole_class(struct semester *t, json_t *stored)
 	return class;
 }
 
-/* A worksheet is older than the stored one if it lacks a submission that this has or was saved earlier, and adds none. */
+/* A worksheet is older than the stored one if it adds no submission, and either lacks one or was saved earlier. */
 static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 {
 	json_t *by_participant = json_object(), *row;

@@ -213,10 +213,10 @@ int semester_scores_compute(struct semester *t, struct err *e)
 		if (sum_attempt(t, a, NULL, &a->earned, e) != 0)
 			return -1;
 	students_foreach(t, s)
-		for (size_t lab = 0; lab < t->labs_n; lab++)
+		labs_foreach(t, lab)
 			if (sum_regraded(t, &s->lab[lab], e) != 0)
 				return -1;
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		size_t at = lab;
 		for (; at > 0 && due_s(t, by_due[at - 1]) > due_s(t, lab); at--)
 			by_due[at] = by_due[at - 1];
@@ -224,7 +224,7 @@ int semester_scores_compute(struct semester *t, struct err *e)
 		set_possible(t, &t->lab[lab]);
 	}
 	for (size_t i = 0; i < t->students_n; i++)
-		for (size_t k = 0; k < t->labs_n; k++) {
+		labs_foreach(t, k) {
 			score_lab(t, &t->student[i], by_due[k]);
 			assert_scored(t, &t->student[i], by_due[k]);
 		}
@@ -316,7 +316,7 @@ static void warn_of_different_tests(struct semester *t, size_t lab)
 void semester_scores_warn(struct semester *t)
 {
 	lateness_warn(t);
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		for (size_t i = 0; i < t->students_n; i++)
 			warn_of_student(t, &t->student[i], lab);
 		if (!t->untested)

@@ -210,7 +210,7 @@ static void join_teams(struct semester *t, size_t lab)
 
 void semester_teams_find(struct semester *t)
 {
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		bool groups_are_teams = !t->course || t->lab[lab].assignment->teams != TEAMS_NO;
 		name_teams(t, lab, groups_are_teams);
 		find_canvas_teams(t, lab);

@@ -174,7 +174,7 @@ json_t *semester_interim_rubric(struct semester *t)
 	}
 	json_object_set_new(t->course ? rubric : json_get(rubric, "late"), t->course ? "lateness" : "days", all);
 	json_object_set_new(rubric, "regrades", json_object());
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		json_object_update(json_get(rubric, "regrades"), t->lab[lab].regrades);
 	return rubric;
 }

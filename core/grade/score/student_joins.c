@@ -28,7 +28,7 @@ int student_joins_store(struct semester *t, const char *old, const char *new, st
 		err_set(e, "\"%s\" and \"%s\" already mean one student", old, new);
 	if (!b || a == b)
 		return SEMESTER_BAD_INPUT;
-	for (size_t lab = 0; lab < t->labs_n; lab++) {
+	labs_foreach(t, lab) {
 		const char *item;
 		json_t *decision;
 		json_object_foreach(a->lab[lab].decisions, item, decision) {

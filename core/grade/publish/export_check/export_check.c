@@ -316,7 +316,7 @@ static void check_score_rule(struct checker *c, const struct score_rule *rule, s
 {
 	struct export_finding f = new_finding(rule->advice.is_expected);
 	const char *lab = c->term->lab[s.lab].name;
-	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
+	rows_foreach(c->results, row)
 		for (size_t i = 0; i < row->members_n && sees_score(c, row, s.lab); i++) {
 			struct doubt d = { 0 };
 			s.row = row;
@@ -352,7 +352,7 @@ static void check_scores(struct checker *c, size_t lab)
 static const char *basis_of(struct checker *c, const struct student_result *row)
 {
 	const char *basis = "";
-	for (size_t lab = 0; lab < c->term->labs_n; lab++) {
+	labs_foreach(c->term, lab) {
 		const struct student_lab *s = &row->student->lab[lab];
 		if (c->term->lab[lab].named)
 			basis = arena_printf(c->arena, "%s %zu %s %d", basis, s->attempts_n, json_text(s->late, "calculation"),
@@ -392,7 +392,7 @@ static void check_push_rule(struct checker *c, const struct push_rule *rule)
 	struct export_finding f = new_finding(rule->advice.is_expected);
 	const char *labs = labs_option(c), *code = rule->advice.code;
 	const struct doubt_subject about = { "push", arena_printf(c->arena, "%s %s", labs, p->assignment.canvas.url) };
-	for (struct push_target *t = p->target; t < p->target + p->n; t++) {
+	targets_foreach(p, t) {
 		struct doubt d = { 0 };
 		if (!sees_target(c, rule, t) || !rule->finds(p, t, &d))
 			continue;
@@ -410,7 +410,7 @@ static void check_push_rule(struct checker *c, const struct push_rule *rule)
 /* Names the student by their place in their first attempt; NULL if they have none. */
 static const char *held_key(struct checker *c, size_t student)
 {
-	for (size_t lab = 0; lab < c->term->labs_n; lab++) {
+	labs_foreach(c->term, lab) {
 		const struct student_lab *s = &c->term->student[student].lab[lab];
 		for (size_t i = 0; c->term->lab[lab].named && s->attempts_n && i < s->attempt[0]->members_n; i++)
 			if (s->attempt[0]->member[i] == student)
@@ -424,7 +424,7 @@ static void store_holds(struct checker *c)
 	const struct push_plan *p = c->check->push;
 	if (c->check->push_url && !push_plan_is_usable(p))
 		return;
-	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
+	rows_foreach(c->results, row)
 		for (size_t i = 0; i < row->members_n && !c->failed; i++) {
 			json_t *holds = json_get(identity_person(row->identity, i), "held");
 			const char *key = held_key(c, row->member[i]);
@@ -467,7 +467,7 @@ static void report_stored_hold(struct checker *c, const json_t *hold, const char
 
 static void apply_stored_holds(struct checker *c)
 {
-	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
+	rows_foreach(c->results, row)
 		for (size_t i = 0; i < row->members_n; i++) {
 			const char *key = held_key(c, row->member[i]);
 			const json_t *hold, *person = identity_person(row->identity, i);
@@ -510,13 +510,13 @@ static void find_exempt_rows(struct checker *c)
 	c->finds_exempt = true;
 	check_rules(c);
 	c->finds_exempt = false;
-	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
+	rows_foreach(c->results, row) {
 		uint64_t exempt = c->named, ungraded = 0;
 		for (size_t i = 0; i < row->members_n; i++)
 			exempt &= c->results->withheld[row->member[i]];
 		for (size_t i = 0; p && i < p->n; i++)
 			exempt = p->target[i].row != row || p->target[i].held ? exempt : 0;
-		for (size_t lab = 0; lab < c->term->labs_n; lab++)
+		labs_foreach(c->term, lab)
 			ungraded |= row->student->lab[lab].problem || row->student->lab[lab].ungraded ? LAB_BIT(lab) : 0;
 		row->fails_run &= (ungraded & c->named & ~exempt) != 0;
 		row->exempt = exempt == c->named ? ALL_LABS : exempt;

@@ -69,7 +69,7 @@ struct push_rule {
 /* In the order in which they apply. Ends with a row without a function. */
 extern const struct push_rule push_rules[];
 
-/* --- former_scores.c: the scores that dlab has exported, to tell them from those that were entered on a platform --- */
+/* --- former_scores.c: the scores that dlab has exported, to tell them from those typed on a platform --- */
 
 /* For each student, an object with a member for each exported total of these labs. `local` has the local facts. The
  * term owns the result. NULL and an error. */

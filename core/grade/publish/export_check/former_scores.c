@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "records.h"
 #include "score_changes.h"
 #include "score_tables.h"
 #include "wall_clock.h"
@@ -21,7 +22,7 @@ static const char *student_key(struct semester *t, size_t student)
 
 static void note_export(struct semester *t, json_t *scores, double points)
 {
-	json_object_set_new(scores, score_key(t, points), json_integer(wall_clock_ns()));
+	record_set_int(scores, score_key(t, points), wall_clock_ns());
 }
 
 /* Without a record of a student's exports, as in an older or a merged gradebook, any score in the log of changes may
@@ -30,7 +31,7 @@ static void assume_exported(struct semester *t, const json_t *log, uint64_t labs
 {
 	double *points = arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *points);
 	json_t *change;
-	for (size_t i = 0; (change = json_array_get(log, i)); i++) {
+	list_foreach(log, change) {
 		size_t lab = semester_lab_named(t, json_text(change, "lab"));
 		ledger_parse_member(change, "person");
 		size_t student = person_index_find(&t->index, json_get(change, "person"));
@@ -40,7 +41,7 @@ static void assume_exported(struct semester *t, const json_t *log, uint64_t labs
 			double *own = &points[student * t->labs_n], total = 0;
 			char *end;
 			own[lab] = strtod(text, &end);
-			for (size_t k = 0; k < t->labs_n; k++)
+			labs_foreach(t, k)
 				total += own[k];
 			if (end > text)
 				note_export(t, json_array_get(former, student), total);
@@ -50,7 +51,7 @@ static void assume_exported(struct semester *t, const json_t *log, uint64_t labs
 
 json_t *former_scores_find(struct semester *t, const json_t *local, uint64_t labs, struct err *e)
 {
-	json_t *log = score_changes_log(t, e), *former = semester_own(t, json_array());
+	json_t *log = score_changes_log(t, e), *former = semester_array(t);
 	for (size_t i = 0; i < t->students_n; i++)
 		json_array_append_new(former, json_object());
 	assume_exported(t, log, labs, former);

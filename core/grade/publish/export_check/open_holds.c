@@ -23,10 +23,10 @@ static uint64_t graded_together(const struct semester *t, size_t lab)
 {
 	const json_t *entry, *run = NULL;
 	uint64_t labs = LAB_BIT(lab);
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
+	list_foreach(t->entries, entry)
 		if (record_has(entry, "lab", t->lab[lab].name))
 			run = json_get(entry, "run");
-	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+	list_foreach(t->entries, entry) {
 		size_t other = json_equal(json_get(entry, "run"), run) ? semester_lab_named(t, json_text(entry, "lab")) : lab;
 		labs |= other < t->labs_n ? LAB_BIT(other) : 0;
 	}
@@ -35,7 +35,7 @@ static uint64_t graded_together(const struct semester *t, size_t lab)
 
 static void name_labs(struct semester *t, const json_t *named, uint64_t labs)
 {
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		t->lab[lab].named = labs & LAB_BIT(lab);
 	t->named = named;
 }
@@ -85,7 +85,7 @@ static int check_export(struct recall *r, uint64_t labs, struct err *e)
 		return 0;
 	keys_add(r->visited, key);
 	json_t *named = semester_object(t);
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		if (labs & LAB_BIT(lab))
 			keys_add(named, t->lab[lab].name);
 	name_labs(t, named, labs);
@@ -134,7 +134,7 @@ int open_holds_find(struct export_check *check, struct class_results *results, s
 	r.own = semester_named_labs(t);
 	const json_t *named = t->named;
 	json_t *warnings = t->warnings;
-	t->warnings = semester_own(t, json_array());
+	t->warnings = semester_array(t);
 	int rc = r.local ? check_other_exports(&r, e) : -1;
 	name_labs(t, named, r.own);
 	t->warnings = warnings;

@@ -12,7 +12,7 @@
 
 #define READ_AGAIN "Check the address and the token's permissions, and run the same command again."
 #define INDIVIDUALLY "\"Assign grades to each student individually\" in Canvas"
-#define format(plan, ...) arena_printf(&(plan)->results->term->arena, __VA_ARGS__)
+#define format(plan, ...) arena_printf(&(plan)->term->arena, __VA_ARGS__)
 
 static const json_t *setting(const struct push_plan *p, const char *key)
 {
@@ -98,7 +98,7 @@ static bool left_course(struct push_plan *p, const struct push_target *t, struct
 /* Canvas's due dates say nothing about the assignments in a total, except one whose files it has. */
 static const struct student_lab *dated_work(struct push_plan *p, const struct push_target *t, size_t lab)
 {
-	const struct semester *term = p->results->term;
+	const struct semester *term = p->term;
 	const struct student_lab *s = &t->row->student->lab[lab];
 	if (!term->course || !term->lab[lab].named || !t->submission || !s->counted || !s->late ||
 	    adjustment_of(s, "score"))
@@ -108,9 +108,9 @@ static const struct student_lab *dated_work(struct push_plan *p, const struct pu
 
 static bool other_lateness(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
-	struct semester *term = p->results->term;
+	struct semester *term = p->term;
 	d->problem = "Canvas has extensions or late statuses that these scores do not follow";
-	for (size_t lab = 0; lab < term->labs_n; lab++) {
+	labs_foreach(term, lab) {
 		const struct student_lab *s = dated_work(p, t, lab);
 		for (size_t i = 0; s && i < s->attempts_n; i++) {
 			const struct attempt *a = s->attempt[i];
@@ -121,7 +121,7 @@ static bool other_lateness(struct push_plan *p, const struct push_target *t, str
 			d->detail = d->former[0] = *json_text(late, "summary") ? json_text(late, "summary") : "on time";
 			d->facts[0] = integer(p, t->user);
 			d->facts[1] = number(p, late_share(late));
-			d->facts[2] = integer(p, json_get_int(late, "slip_days", 0));
+			d->facts[2] = integer(p, record_int(late, "slip_days"));
 			d->ends_with_new_basis = true;
 			return true;
 		}
@@ -132,7 +132,7 @@ static bool other_lateness(struct push_plan *p, const struct push_target *t, str
 /* A confirmation covers the class, unless the date is the student's own. */
 static bool other_due_date(struct push_plan *p, const struct push_target *t, bool is_later, struct doubt *d)
 {
-	struct semester *term = p->results->term;
+	struct semester *term = p->term;
 	int64_t due_s = canvas_own_due_s(t->submission), class_s = canvas_class_due_s(&p->assignment);
 	const struct platform_due due = { TIME_CANVAS, "", due_s, due_s };
 	d->ends_with_new_basis = true;
@@ -159,13 +159,13 @@ static bool earlier_due_date(struct push_plan *p, const struct push_target *t, s
 
 static bool is_late(const struct push_target *t)
 {
-	return json_is_true(json_get(t->submission, "late"));
+	return record_is(t->submission, "late");
 }
 
 static bool paid_for_lateness(const struct push_plan *p, const struct push_target *t)
 {
-	for (size_t lab = 0; lab < p->results->term->labs_n; lab++)
-		if (p->results->term->lab[lab].named && late_has_cost(t->row->student->lab[lab].late))
+	labs_foreach(p->term, lab)
+		if (p->term->lab[lab].named && late_has_cost(t->row->student->lab[lab].late))
 			return true;
 	return false;
 }
@@ -173,10 +173,10 @@ static bool paid_for_lateness(const struct push_plan *p, const struct push_targe
 /* A grader who sets the status in Canvas has decided how late the work is. */
 static bool is_forgiven(struct push_plan *p, const struct push_target *t)
 {
-	struct semester *term = p->results->term;
+	struct semester *term = p->term;
 	int64_t due_s = *json_text(t->submission, "late_policy_status") ? INT64_MAX : canvas_own_due_s(t->submission);
 	int64_t late_s = (int64_t)json_number_value(json_get(t->submission, "seconds_late"));
-	for (size_t lab = 0; lab < term->labs_n; lab++) {
+	labs_foreach(term, lab) {
 		bool class_has_longer = dated_work(p, t, lab) && due_s && due_s == canvas_class_due_s(&p->assignment) &&
 			due_s + MINUTE_S < term->lab[lab].assignment->due.at_s;
 		if (class_has_longer ||
@@ -210,24 +210,24 @@ static bool unread_policy(struct push_plan *p, const struct push_target *t, stru
 /* When the one attempt that was not graded was made; 0 if there are several, or Canvas has other terms for it. */
 static int64_t newer_attempt_s(struct push_plan *p, const struct push_target *t, size_t lab)
 {
-	const struct assignment *a = p->results->term->lab[lab].assignment;
+	const struct assignment *a = p->term->lab[lab].assignment;
 	if (a && canvas_class_due_s(&p->assignment) > a->due.last_s)
 		return 0;
 	bool is_usual = canvas_own_due_s(t->submission) == canvas_class_due_s(&p->assignment) &&
-		!*json_text(t->submission, "late_policy_status") && json_get_int(t->submission, "attempt", 0) == t->attempt + 1;
+		!*json_text(t->submission, "late_policy_status") && record_int(t->submission, "attempt") == t->attempt + 1;
 	return is_usual ? timestamp_seconds(t->submission, "submitted_at") : 0;
 }
 
 static bool newer_attempt(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
-	struct semester *term = p->results->term;
-	int64_t latest = json_get_int(t->submission, "attempt", 0);
+	struct semester *term = p->term;
+	int64_t latest = record_int(t->submission, "attempt");
 	d->problem = "Canvas has later attempts than those that were graded";
 	d->facts[0] = integer(p, t->user);
 	d->facts[1] = integer(p, latest);
 	d->ends_with_new_basis = true;
 	bool could_count = false, has_work = false;
-	for (size_t lab = 0; lab < term->labs_n; lab++) {
+	labs_foreach(term, lab) {
 		const struct student_lab *s = &t->row->student->lab[lab];
 		if (term->lab[lab].named && (adjustment_of(s, "score") || adjustment_of(s, "attempt")))
 			return false;
@@ -242,7 +242,7 @@ static bool newer_attempt(struct push_plan *p, const struct push_target *t, stru
 
 static int64_t last_had(const struct push_plan *p, const struct push_target *t, double points)
 {
-	return former_scores_last_had(p->results->term, p->former_scores, t->row->student, points);
+	return former_scores_last_had(p->term, p->former_scores, t->row->student, points);
 }
 
 /* The latest page tells what was last pushed, from whichever gradebook. A score that this gradebook has had since then
@@ -275,7 +275,7 @@ static bool changed_score(struct push_plan *p, const struct push_target *t, stru
 
 static bool others_slip_days(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
-	const struct course *course = p->results->term->course;
+	const struct course *course = p->term->course;
 	d->problem = "the download names one member of each group, and only that member's slip days were counted";
 	return !t->person && course && course->slip_days && paid_for_lateness(p, t);
 }
@@ -283,8 +283,8 @@ static bool others_slip_days(struct push_plan *p, const struct push_target *t, s
 /* A name that fits nobody may be misspelled, or the roster may lack the member. */
 static bool is_unnamed_member(struct push_plan *p, const struct student_result *row, const char *name)
 {
-	struct semester *term = p->results->term;
-	for (const struct push_target *t = p->target; t < p->target + p->n; t++) {
+	struct semester *term = p->term;
+	targets_foreach(p, t) {
 		if (t->row != row || t->person)
 			continue;
 		const struct student *meant = semester_need_student(term, name, IGNORED_ERROR);
@@ -297,10 +297,10 @@ static bool is_unnamed_member(struct push_plan *p, const struct student_result *
 
 static bool others_extension(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
-	struct semester *term = p->results->term;
+	struct semester *term = p->term;
 	d->problem = "the download names one member of each group, so another member's extension was not applied";
 	d->ends_with_new_basis = true;
-	for (size_t lab = 0; lab < term->labs_n; lab++) {
+	labs_foreach(term, lab) {
 		const struct student_lab *s = dated_work(p, t, lab);
 		const struct assignment *a = term->lab[lab].assignment;
 		for (size_t i = 0; s && i < a->extensions_n; i++) {

@@ -8,6 +8,7 @@
 #include "export_rules.h"
 #include "identity.h"
 #include "lateness.h"
+#include "records.h"
 #include "roster.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
@@ -20,7 +21,7 @@ static struct arena *arena_of(struct push_plan *p)
 /* The download's identity of the work that the row has for an exported lab; or NULL. */
 static const json_t *work_of(const struct push_plan *p, const struct student_result *row, size_t lab)
 {
-	const struct attempt *a = p->results->term->lab[lab].named ? student_shown_attempt(&row->student->lab[lab]) : NULL;
+	const struct attempt *a = p->term->lab[lab].named ? student_shown_attempt(&row->student->lab[lab]) : NULL;
 	return a ? a->identity : NULL;
 }
 
@@ -28,7 +29,7 @@ static const json_t *work_of(const struct push_plan *p, const struct student_res
 static const json_t *authors_of(struct push_plan *p, const struct student_result *row)
 {
 	const json_t *authors = NULL;
-	for (size_t lab = 0; !authors && lab < p->results->term->labs_n; lab++)
+	for (size_t lab = 0; !authors && lab < p->term->labs_n; lab++)
 		authors = canvas_authors(&p->assignment, work_of(p, row, lab));
 	return authors;
 }
@@ -36,9 +37,9 @@ static const json_t *authors_of(struct push_plan *p, const struct student_result
 static int64_t graded_attempt(struct push_plan *p, const struct student_result *row, const json_t *submission)
 {
 	const json_t *attempt = NULL;
-	for (size_t lab = 0; row && !attempt && lab < p->results->term->labs_n; lab++)
+	for (size_t lab = 0; row && !attempt && lab < p->term->labs_n; lab++)
 		attempt = canvas_attempt_with(&p->assignment, submission, work_of(p, row, lab));
-	return json_get_int(attempt, "attempt", 0);
+	return record_int(attempt, "attempt");
 }
 
 /* --- targets --- */
@@ -47,7 +48,7 @@ static struct push_target new_target(struct push_plan *p, const struct student_r
 {
 	return (struct push_target){ .row = row, .submission = submission, .user = canvas_id(submission, "user_id"),
 		.group = canvas_group_id(&p->assignment, submission), .attempt = graded_attempt(p, row, submission),
-		.excused = json_is_true(json_get(submission, "excused")),
+		.excused = record_is(submission, "excused"),
 		.points = row ? grade_round(assignment_total(p->results, row->points)) : 0 };
 }
 
@@ -72,7 +73,7 @@ static void add_people(struct push_plan *p, const struct student_result *row)
 		struct push_target t = new_target(p, row, submission);
 		t.person = person;
 		t.address = address;
-		t.who = class_row_exported_name(p->results->term, row);
+		t.who = class_row_exported_name(p->term, row);
 		if (identity_person(row->identity, 1))
 			t.who = arena_printf(arena_of(p), "%s (%s)", t.who, person_display_name(person));
 		add_target(p, t);
@@ -85,23 +86,23 @@ static struct push_target new_member(struct push_plan *p, const struct student_r
 	const char *id = arena_printf(arena_of(p), "%lld", (long long)t.user);
 	const char *name = json_get_string(json_get(submission, "user"), "name", NULL);
 	t.address = (struct canvas_address){ "submissions/", "ID", id, "user_id" };
-	const char *team = row ? class_row_exported_name(p->results->term, row) : "";
+	const char *team = row ? class_row_exported_name(p->term, row) : "";
 	t.who = arena_printf(arena_of(p), "%s (%s%s)", team, name ? "" : "Canvas ID ", name ? name : id);
 	return t;
 }
 
 static struct push_target *target_of(const struct push_plan *p, const json_t *submission)
 {
-	for (size_t i = 0; i < p->n; i++)
-		if (p->target[i].submission == submission)
-			return &p->target[i];
+	targets_foreach(p, t)
+		if (t->submission == submission)
+			return t;
 	return NULL;
 }
 
 /* The instructor has excused the student in the gradebook, whatever Canvas says. */
 static bool has_excuse(struct push_plan *p, const json_t *submission)
 {
-	struct semester *t = p->results->term;
+	struct semester *t = p->term;
 	json_t *person = semester_object(t);
 	person_set(person, "canvas_id", arena_printf(arena_of(p), "%lld", (long long)canvas_id(submission, "user_id")));
 	size_t student = person_index_find(&t->index, person);
@@ -115,7 +116,7 @@ static bool has_excuse(struct push_plan *p, const json_t *submission)
 static void add_authors(struct push_plan *p, const struct student_result *row)
 {
 	const json_t *authors = authors_of(p, row), *submission;
-	for (size_t i = 0; (submission = json_array_get(authors, i)); i++) {
+	list_foreach(authors, submission) {
 		struct push_target t = new_member(p, row, submission), *known = target_of(p, submission);
 		if (!known && !has_excuse(p, submission))
 			add_target(p, t);
@@ -136,7 +137,7 @@ static void add_newcomers(struct push_plan *p)
 		while (i < known && p->target[i].group != group)
 			i++;
 		if (group && i < known && !has_excuse(p, submission))
-			add_target(p, new_member(p, json_get_int(submission, "attempt", 0) ? NULL : p->target[i].row, submission));
+			add_target(p, new_member(p, record_int(submission, "attempt") ? NULL : p->target[i].row, submission));
 	}
 }
 
@@ -148,9 +149,9 @@ static bool has_exported_work(const struct push_plan *p, const struct student_re
 static void add_targets(struct push_plan *p)
 {
 	const struct class_results *r = p->results;
-	for (size_t i = 0; i < r->n; i++)
-		if (has_exported_work(p, &r->student[i]))
-			add_people(p, &r->student[i]);
+	rows_foreach(r, row)
+		if (has_exported_work(p, row))
+			add_people(p, row);
 	for (size_t i = 0; canvas_has_groups(&p->assignment) && i < r->n; i++)
 		add_authors(p, &r->student[i]);
 	if (canvas_grades_groups_together(&p->assignment))
@@ -171,14 +172,14 @@ bool push_target_is_ready(const struct push_plan *p, const struct push_target *t
 
 static const char *address_key(const struct push_plan *p)
 {
-	return arena_printf(&p->results->term->arena, FACT_PUSHED "%s", p->assignment.canvas.url);
+	return arena_printf(&p->term->arena, FACT_PUSHED "%s", p->assignment.canvas.url);
 }
 
 int push_plan_remember_address(const struct push_plan *p, struct err *e)
 {
-	const struct semester *t = p->results->term;
+	const struct semester *t = p->term;
 	json_t *labs = json_array();
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		if (t->lab[lab].named)
 			json_array_append_new(labs, json_string(t->lab[lab].name));
 	return ledger_put_fact(&t->ledger, FACT_LOCAL, address_key(p), labs, e);
@@ -187,10 +188,10 @@ int push_plan_remember_address(const struct push_plan *p, struct err *e)
 /* A total may gain assignments during the term. */
 static void find_other_lab(struct push_plan *p, const json_t *local)
 {
-	const struct semester *t = p->results->term;
+	const struct semester *t = p->term;
 	const json_t *labs = json_get(local, address_key(p));
 	const char *name;
-	for (size_t i = 0; (name = json_string_value(json_array_get(labs, i))); i++) {
+	for (size_t i = 0; (name = list_text(labs, i)); i++) {
 		size_t lab = semester_lab_named(t, name);
 		if (lab == t->labs_n || !t->lab[lab].named)
 			p->other_lab = name;
@@ -200,10 +201,10 @@ static void find_other_lab(struct push_plan *p, const json_t *local)
 static bool has_other_files(struct push_plan *p)
 {
 	bool from_canvas = false;
-	for (const struct student_result *row = p->results->student; row < p->results->student + p->results->n; row++) {
+	rows_foreach(p->results, row) {
 		if (authors_of(p, row))
 			return false;
-		for (size_t lab = 0; lab < p->results->term->labs_n; lab++)
+		labs_foreach(p->term, lab)
 			from_canvas |= json_get(work_of(p, row, lab), "canvas") != NULL;
 	}
 	return from_canvas && json_object_size(p->assignment.by_file);
@@ -217,8 +218,8 @@ static const char *listed_key(struct push_plan *p, const struct push_target *t)
 	size_t member = 0;
 	while (identity_person(t->row->identity, member) != t->person)
 		member++;
-	for (size_t lab = 0; lab < p->results->term->labs_n; lab++)
-		if (p->results->term->lab[lab].named && t->row->student->lab[lab].attempts_n)
+	labs_foreach(p->term, lab)
+		if (p->term->lab[lab].named && t->row->student->lab[lab].attempts_n)
 			return arena_printf(arena_of(p), "%s lists %s %zu", address_key(p),
 				attempt_id(t->row->student->lab[lab].attempt[0]), member);
 	return NULL;
@@ -229,15 +230,15 @@ static const char *listed_key(struct push_plan *p, const struct push_target *t)
 static int find_departures(struct push_plan *p, const json_t *local, struct err *e)
 {
 	bool found_any = json_get(local, address_key(p));
-	for (size_t i = 0; i < p->n; i++)
-		found_any |= p->target[i].submission != NULL;
+	targets_foreach(p, t)
+		found_any |= t->submission != NULL;
 	for (struct push_target *t = p->target; t < p->target + p->n && t->person; t++) {
 		bool has_id = json_get(t->person, "canvas_id") || json_get(t->person, "anonymous_id");
 		const char *key = has_id ? NULL : listed_key(p, t);
 		bool was_listed = has_id || (key && json_get(local, key));
 		t->has_left = p->assignment.sees_all && found_any && was_listed && !t->submission;
 		if (key && !was_listed && t->submission &&
-		    ledger_put_fact(&p->results->term->ledger, FACT_LOCAL, key, json_true(), e) != 0)
+		    ledger_put_fact(&p->term->ledger, FACT_LOCAL, key, json_true(), e) != 0)
 			return -1;
 	}
 	return 0;
@@ -247,7 +248,7 @@ static int find_departures(struct push_plan *p, const json_t *local, struct err 
 
 bool push_plan_shows_on_time(struct push_plan *p, const struct student_result *row, const struct student_lab *s)
 {
-	struct semester *term = p->results->term;
+	struct semester *term = p->term;
 	for (const struct push_target *t = p->target; term->course && t < p->target + p->n; t++) {
 		if (t->row != row || !t->submission)
 			continue;
@@ -264,8 +265,8 @@ bool push_plan_shows_on_time(struct push_plan *p, const struct student_result *r
 
 static bool has_late_work(const struct push_plan *p)
 {
-	for (size_t i = 0; i < p->n; i++)
-		if (json_is_true(json_get(p->target[i].submission, "late")))
+	targets_foreach(p, t)
+		if (record_is(t->submission, "late"))
 			return true;
 	return false;
 }
@@ -273,9 +274,9 @@ static bool has_late_work(const struct push_plan *p)
 /* Canvas's download names one member of each group. The others get this score, but it is not in their totals. */
 static int note_unnamed_members(const struct push_plan *p, struct err *e)
 {
-	struct semester *term = p->results->term;
+	struct semester *term = p->term;
 	size_t n = 0;
-	for (const struct push_target *t = p->target; t < p->target + p->n; t++)
+	targets_foreach(p, t)
 		n += t->row && !t->person;
 	for (const struct semester_lab *lab = term->lab; n && lab < term->lab + term->labs_n; lab++) {
 		if (!lab->named || p->results->assigned_n != 1)
@@ -293,7 +294,7 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 	struct err *e)
 {
 	struct err why = { "" };
-	*p = (struct push_plan){ .results = r };
+	*p = (struct push_plan){ .results = r, .term = r->term };
 	int rc = canvas_assignment_read(&p->assignment, url, token, &why);
 	if (rc < 0)
 		p->error = why;

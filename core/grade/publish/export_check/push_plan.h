@@ -26,6 +26,7 @@ struct push_target {
 struct push_plan {
 	struct canvas_assignment assignment; /* its arena has the targets */
 	const struct class_results *results;
+	struct semester *term; /* of the results */
 	struct push_target *target;
 	size_t n, cap;
 	struct err error; /* why Canvas could not be read, in which case nothing may be sent; or "" */
@@ -36,6 +37,9 @@ struct push_plan {
 	long policy_status;     /* of that request */
 	const json_t *former_scores; /* former_scores.c */
 };
+
+/* A loop that declares a pointer to each target. */
+#define targets_foreach(p, t) for (struct push_target *t = (p)->target; t < (p)->target + (p)->n; t++)
 
 /* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */
 int push_plan_read(struct push_plan *, const char *url, const char *token, const struct class_results *, struct err *);

@@ -81,7 +81,7 @@ static bool has_given_time(const struct score_case *c)
 /* Work was submitted no later than dlab first saw it. */
 static bool could_be_late(const struct score_case *c)
 {
-	const json_t *first = json_array_get(attempt_first_as_good(c->in)->entries, 0);
+	const json_t *first = attempt_first_entry(attempt_first_as_good(c->in));
 	return late_has_cost(lateness_at(c->term, c->in, timestamp_seconds(first, "graded")));
 }
 
@@ -110,10 +110,10 @@ static bool unknown_time(const struct score_case *c, struct doubt *d)
 	const struct attempt *a = attempt_first_as_good(c->in);
 	const json_t *entry;
 	bool is_asked = lacks_time(c) && !changed_after_deadline(c, d);
-	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
+	list_foreach(a->entries, entry)
 		is_asked &= !json_get(c->timed_runs, json_text(entry, "run"));
 	d->problem = "the time of some submissions is missing or unreadable, so they may be late";
-	d->scope = format(c, "%s in %s", lab_of(c)->name, json_text(json_array_get(a->entries, 0), "run"));
+	d->scope = format(c, "%s in %s", lab_of(c)->name, json_text(attempt_first_entry(a), "run"));
 	d->detail = json_get_string(c->in->roster_row, UNREADABLE_TIME, NULL);
 	bool is_unreadable = d->detail || (a->time && a->submitted.kind == TIME_UNKNOWN);
 	return is_asked || (is_unreadable && c->term->course && !has_given_time(c));
@@ -222,10 +222,10 @@ static bool lost_teammate(const struct score_case *c, struct doubt *d)
 	d->problem = "a student with an extension submitted together with a group, but is not in it";
 	if (!json_get(own, "group") || !lateness_has_cost(t, c->in))
 		return false;
-	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
+	students_foreach(t, s) {
 		const struct student_lab *other = &s->lab[c->lab];
 		if (other->extension.at_s && !other->attempts_n &&
-		    json_equal(json_get(other->roster_row, "submitted"), json_get(own, "submitted")))
+		    records_agree(other->roster_row, own, "submitted"))
 			d->detail = semester_student_label(t, s);
 	}
 	return d->detail;
@@ -234,7 +234,7 @@ static bool lost_teammate(const struct score_case *c, struct doubt *d)
 static bool unknown_slip_days(const struct score_case *c, struct doubt *d)
 {
 	const struct course *course = c->term->course;
-	for (size_t i = 0; json_get_int(c->in->late, "slip_days", 0) && i < course->n && !d->facts[0]; i++) {
+	for (size_t i = 0; record_int(c->in->late, "slip_days") && i < course->n && !d->facts[0]; i++) {
 		const struct assignment *a = &course->assignments[i];
 		if (a->due.at_s && a->due.at_s < lab_of(c)->assignment->due.at_s &&
 		    semester_lab_named(c->term, a->name) == c->term->labs_n)
@@ -255,7 +255,7 @@ static bool ambiguous_group(const struct score_case *c, struct doubt *d)
 
 static bool group_has_attempt(const struct score_case *c, const char *group)
 {
-	for (const struct student *s = c->term->student; s < c->term->student + c->term->students_n; s++) {
+	students_foreach(c->term, s) {
 		const struct student_lab *other = &s->lab[c->lab];
 		if (other->attempts_n && strcasecmp(person_get(other->roster_row, "group"), group) == 0)
 			return true;
@@ -283,7 +283,7 @@ static bool other_submitter(const struct score_case *c, struct doubt *d)
 	for (size_t i = 1; i < a->members_n; i++) {
 		const json_t *member = json_array_get(a->people, i);
 		if (submitted_s(c, member) != submitted_s(c, first) ||
-		    !json_equal(json_get(member, "group"), json_get(first, "group")))
+		    !records_agree(member, first, "group"))
 			return true;
 	}
 	return moodle_names_other_person(person_get(submitter, "name"), first);
@@ -468,7 +468,7 @@ static bool unassigned_in_canvas(const struct score_case *c, struct doubt *d)
 /* Canvas's gradebook was exported before dlab first saw the student's work, so it has no score from dlab. */
 static bool export_predates_work(const struct score_case *c)
 {
-	const json_t *first = c->in->attempts_n ? json_array_get(c->in->attempt[0]->entries, 0) : NULL;
+	const json_t *first = c->in->attempts_n ? attempt_first_entry(c->in->attempt[0]) : NULL;
 	return json_get(c->runs_after_roster, json_text(first, "run"));
 }
 
@@ -595,7 +595,7 @@ bool score_case_passes_on_slip_days(const struct score_case *c, size_t lab)
 
 static bool reaches_export(const struct score_case *c)
 {
-	for (size_t lab = 0; lab < c->term->labs_n; lab++)
+	labs_foreach(c->term, lab)
 		if (c->term->lab[lab].named && (lab == c->lab || score_case_passes_on_slip_days(c, lab)))
 			return true;
 	return false;
@@ -613,12 +613,12 @@ bool score_rule_finds(const struct score_rule *rule, const struct score_case *c,
 
 static json_t *find_runs_after_roster(const struct score_case *c, struct err *e)
 {
-	json_t *rows = semester_own(c->term, gradebook_select(c->term->ledger.book, "SELECT id FROM runs WHERE recorded >= "
+	json_t *rows = semester_select(c->term, "SELECT id FROM runs WHERE recorded >= "
 		"(SELECT runs.recorded FROM facts JOIN runs ON id = run WHERE kind = 'roster' AND key = ?1)",
-		SQL_TEXTS(lab_of(c)->name), e));
+		SQL_TEXTS(lab_of(c)->name), e);
 	json_t *ids = semester_object(c->term);
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		json_object_set_new(ids, json_text(json_array_get(rows, i), "id"), json_true());
+		keys_add(ids, json_text(json_array_get(rows, i), "id"));
 	return rows ? ids : NULL;
 }
 
@@ -629,7 +629,7 @@ static int find_stray_names(struct score_case *c, struct err *e)
 	const json_t *waiting = semester_facts(t, "times", e);
 	json_t *extended = semester_object(t), *timed = semester_object(t);
 	for (size_t i = 0; lab->assignment && i < lab->assignment->extensions_n; i++)
-		json_object_set_new(extended, lab->assignment->extensions[i].who, json_true());
+		keys_add(extended, lab->assignment->extensions[i].who);
 	json_object_update(timed, json_get(waiting, lab->name));
 	json_object_update(timed, lab->late_days);
 	c->stray_extensions = semester_find_students_again(t, c->lab, extended, e);
@@ -642,7 +642,7 @@ static const char *first_timed_run(const struct attempt *a, bool is_first)
 {
 	const json_t *entry, *author = identity_person(a->identity, 0);
 	is_first &= !json_get(author, "moodle_id") && !json_get(author, "email");
-	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++) {
+	list_foreach(a->entries, entry) {
 		const json_t *facts = json_get(entry, "facts");
 		if (record_has(json_get(facts, "given"), "source", TIME_INSTRUCTOR) ||
 		    (is_first && !json_get(facts, "checked")))

@@ -87,7 +87,7 @@ static int add_student(struct semester *t, const struct student *s, json_t *line
 	if (json_array_size(lines))
 		json_array_append_new(lines, json_string(""));
 	add_line(lines, "%s", semester_student_label(t, s));
-	for (size_t lab = 0; lab < t->labs_n; lab++)
+	labs_foreach(t, lab)
 		if (add_lab(t, s, lab, lines, e) != 0)
 			return -1;
 	if (t->course && t->course->slip_days)
