@@ -244,7 +244,8 @@ class SharedTerm:
         self.log.append(f"typed {points} into {a.name} of {user}")
         self.export_roster(a)
         self.run([a], *self.put_inputs(a, "roster"))
-        self.require("cells", not is_number(self.cells[a.name, user]) or self.is_left_lower(a, user),
+        cell = self.cells[a.name, user]  # a held score becomes final when the platform has the same one
+        self.require("cells", not is_number(cell) or float(cell) == points or self.is_left_lower(a, user),
                      f"dlab would overwrite the typed {points} in {a.name} of {user}")
 
     def export_all(self, a):
