@@ -186,7 +186,7 @@ class RenamedWork(TermTest):
         self.put({**course(), "roster.csv": "Username\na\nb\nc\n", "class": {old: own_work("b"), "c": BROKEN}})
         self.dlab("class", *ONE, "--roster", "roster.csv", "--confirm", "unknown-time")
         (self.folder / "class" / old).rename(self.folder / "class/b")
-        self.assertEqual(codes(self.dlab("class", *ONE, "--confirm", "unknown-time", status=3)), {"other-submitter"})
+        self.assertEqual(codes(self.dlab("class", *ONE, status=3)), {"other-submitter"})
         self.assertEqual([self.term("one")[name] for name in (old, "b")], ["held", "10"])
         self.assertNotIn("identical files", self.output("index.html"))
 

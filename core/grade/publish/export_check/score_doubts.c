@@ -78,10 +78,19 @@ static bool has_given_time(const struct score_case *c)
 	return json_object_size(c->in->counted->given);
 }
 
+/* Renamed work is as old as it was under its first name. A time for that name may have meant another student. */
+static const struct attempt *first_seen(const struct score_case *c)
+{
+	const struct attempt *a = attempt_first_as_good(c->in);
+	while (a->old_name && !json_object_size(a->old_name->given))
+		a = a->old_name;
+	return a;
+}
+
 /* Work was submitted no later than dlab first saw it. */
 static bool could_be_late(const struct score_case *c)
 {
-	const json_t *first = attempt_first_entry(attempt_first_as_good(c->in));
+	const json_t *first = attempt_first_entry(first_seen(c));
 	return late_has_cost(lateness_at(c->term, c->in, timestamp_seconds(first, "graded")));
 }
 
@@ -107,7 +116,7 @@ static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 /* One answer settles a whole download: a confirmation, or a times file, which need list only the late students. */
 static bool unknown_time(const struct score_case *c, struct doubt *d)
 {
-	const struct attempt *a = attempt_first_as_good(c->in);
+	const struct attempt *a = first_seen(c);
 	const json_t *entry;
 	bool is_asked = lacks_time(c) && !changed_after_deadline(c, d);
 	list_foreach(a->entries, entry)
