@@ -271,8 +271,7 @@ class Upgrade(TermTest):
         files = {path: path.read_bytes() for path in (self.folder / "grades").iterdir()}
         said = self.dlab(*TWO, "--dry-run")
         self.assertEqual(re.findall(r"\((\w+)\): (\w+ from .*?):", said),
-                         [("b", "one from 10 to 10 (held)"), ("test", "one from 0 to excused"),
-                          ("test", "two from no score to excused")])
+                         [("b", "one from 10 to 10 (held)"), ("test", "one from 0 to excused")])
         self.assertIn("Still held: B (b) (changed-after-deadline).", said)
         self.assertEqual({path: path.read_bytes() for path in (self.folder / "grades").iterdir()}, files)
 

@@ -258,7 +258,7 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 		const json_t *before = reported[i * t->labs_n + lab];
 		const char *old = json_text(before, "points"), *new = score_text(t, &s->lab[lab]);
 		struct buf reason = BUF_EMPTY;
-		if (s->is_test_student)
+		if (s->is_test_student && !before)
 			continue;
 		if (strcmp(old, new) == 0 && !(strict && decisions_differ(t, &s->lab[lab], before))) {
 			warn_of_idle_entries(t, s, lab);
