@@ -281,7 +281,7 @@ class Releases(TermTest):
         self.assertIn("this row cannot be kept", self.output("changes.csv"))
 
     def test_a_difference_from_the_old_table_is_reported(self):
-        self.put(course())
+        self.put({name: text.replace("2049", "2027") for name, text in course().items()})  # the recorded year
         self.assertRegex(self.dlab(*TWO), "one from 10 to 8: .*from an older dlab")
 
 

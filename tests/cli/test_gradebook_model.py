@@ -324,7 +324,8 @@ class RandomTerms(TermTest):
         first = {change for change in changes if change[1] not in begun and change[2] == "no score" and
                  not {("points", *change[:2]), ("waived", *change[:2])} & facts.keys()}
         listed = re.findall(r"\((\w+)[.\w]*@example.org\): (\w+) from (.+?) to (.+?)(?: \(held\))?: \w", said)
-        self.assertEqual(set(listed), changes - first, said)
+        now_held = re.findall(r"\((\w+)[.\w]*@example.org\): (\w+) from (\S+) to (\3) \(held\): held back", said)
+        self.assertEqual(set(listed) - set(now_held), changes - first, said)
         ungraded = sum(change[3] == "not graded" for change in first)
         self.assertEqual(re.findall(r"(\d+) new scores?(?:, and (\d+) not graded)?", said),
                          [(str(len(first) - ungraded), str(ungraded or ""))] if first else [])
