@@ -58,8 +58,9 @@ class Downloads(GradingTest):
         with mock_canvas("12345", "12346") as (url, pushed):
             self.grade("canvas", "--push", url)
         self.assertEqual((self.table("canvas.csv"), pushed), (expected, {"12345": "100", "12346": "100"}))
+        roster = "Spring term\n\n" + CANVAS_ROSTER.replace("100,00", "40,00")
         for encoding in "utf-8-sig", "cp1252", "utf-16":
-            self.put({"roster.csv": ("Spring term\n\n" + CANVAS_ROSTER).replace("\n", "\r\n").encode(encoding)})
+            self.put({"roster.csv": roster.replace("\n", "\r\n").encode(encoding)})
             said = self.grade("canvas", "--roster", "roster.csv", "--rubric", "late.json", "--assignment", "Lab 1 (77)")
             self.assertIn("Missing: C, Student (sc).", said)
             self.assertEqual(self.table("canvas.csv")[0][5:], ["Lab 1 (77)"])

@@ -47,9 +47,16 @@ static void add_header(struct table *t, const char *before, const char *after)
 	buf_str(&t->text, before);
 	if (t->is_total)
 		add_cell(t, t->assignment);
-	for (size_t i = 0; i < t->class->labs_n; i++)
-		if (column_lab(t, i))
-			add_cell(t, labs_title(t->class->term, t->local, column_lab(t, i), t->class->lab[i]));
+	for (size_t i = 0; i < t->class->labs_n; i++) {
+		uint64_t lab = column_lab(t, i);
+		if (!lab)
+			continue;
+		const char *title = labs_title(t->class->term, t->local, lab, NULL);
+		if (title)
+			add_cell(t, title);
+		else
+			buf_printf(&t->text, ",%s", t->class->lab[i]);
+	}
 	buf_str(&t->text, after);
 }
 
@@ -115,7 +122,7 @@ static void make_plain(struct table *t)
 		has_holds |= *held_cell(t->class, &t->class->student[i]) != '\0';
 	add_header(t, "submission", ",total,of");
 	for (size_t i = 0; has_roster && i < ARRAY_LEN(roster_columns); i++)
-		add_cell(t, roster_columns[i][0]);
+		buf_printf(&t->text, ",%s", roster_columns[i][0]);
 	buf_str(&t->text, has_holds ? ",held\n" : "\n");
 	rows_foreach(t->class, s) {
 		if (*s->problem)
