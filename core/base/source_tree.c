@@ -1,6 +1,5 @@
 #include "source_tree.h"
 
-#include <fnmatch.h>
 #include <fts.h>
 #include <stdlib.h>
 
@@ -17,12 +16,15 @@ bool is_source_file(const char *path)
 		word_in(path_name(path), "Makefile GNUmakefile Cargo.toml dlab.json");
 }
 
+/* vim creates the file 4913 to see whether it may write. */
 static bool is_left_out(const char *name, bool is_folder)
 {
-	static const char folders[] = "@(.*|bin|build|target|node_modules|__pycache__|venv)";
-	/* vim creates the file 4913 to see whether it may write. */
-	static const char files[] = "@(.*|*~|*#|*.o|*.pyc|*.tmp|*.swp|*.md|*dlab-screen.txt|Cargo.lock|4913)";
-	return fnmatch(is_folder ? folders : files, name, FNM_EXTMATCH) == 0;
+	if (*name == '.')
+		return true;
+	if (is_folder)
+		return word_in(name, "bin build target node_modules __pycache__ venv");
+	return strchr("~#", name[strlen(name) - 1]) || word_in(path_extension(name), ".o .pyc .tmp .swp .md") ||
+		word_in(name, "dlab-screen.txt Cargo.lock 4913");
 }
 
 /* fts skips a link to a folder that it is already in. */
