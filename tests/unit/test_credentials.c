@@ -13,7 +13,7 @@
 #define HTTP "GET / HTTP/1.1\r\n\r\n"
 #define NATS "CONNECT {\"verbose\":false}\r\n"
 #define POSTGRES "\0\0\0\x10\0\3\0\0user\0a\0\0"
-#define CASE(opening, bytes, label) { { opening, sizeof opening - 1 }, { bytes, sizeof bytes - 1 }, label }
+#define CASE(opening, bytes, label) { { opening, sizeof(opening) - 1 }, { bytes, sizeof(bytes) - 1 }, label }
 
 static const struct { struct slice opening, bytes; const char *label; } cases[] = {
 	CASE("", "*2\r\n$4\r\nAUTH\r\n$8\r\n" Z8 "\r\n" GET, "AUTH (hidden); GET x"),

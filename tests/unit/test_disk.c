@@ -344,7 +344,7 @@ static void a_flip_changes_one_bit_for_good(void **state)
 }
 
 /* While the resource's limit is 0. */
-static void assert_power_loss_fails(int resource)
+static void assert_power_loss_fails(unsigned resource)
 {
 	struct buf report = BUF_EMPTY;
 	struct err e = { "" };

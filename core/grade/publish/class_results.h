@@ -59,7 +59,7 @@ struct class_results {
 };
 
 /* A loop that declares a pointer to each row. */
-#define rows_foreach(r, row) for (struct student_result *row = (r)->student; row < (r)->student + (r)->n; row++)
+#define rows_foreach(r, row) for (struct student_result *(row) = (r)->student; (row) < (r)->student + (r)->n; (row)++)
 
 /* The term is borrowed until class_results_done, which is also needed after an error.
  * With NULL for the error, it leaves out all that needs the verdicts, which is much faster and cannot fail. */

@@ -151,10 +151,10 @@ struct semester {
 };
 
 /* Loops that declare a pointer to each of the term's students, or attempts. */
-#define students_foreach(t, s) for (struct student *s = (t)->student; s < (t)->student + (t)->students_n; s++)
-#define attempts_foreach(t, a) for (struct attempt *a = (t)->attempt; a < (t)->attempt + (t)->attempts_n; a++)
+#define students_foreach(t, s) for (struct student *(s) = (t)->student; (s) < (t)->student + (t)->students_n; (s)++)
+#define attempts_foreach(t, a) for (struct attempt *(a) = (t)->attempt; (a) < (t)->attempt + (t)->attempts_n; (a)++)
 /* A loop that declares the position of each lab. */
-#define labs_foreach(t, lab) for (size_t lab = 0; lab < (t)->labs_n; lab++)
+#define labs_foreach(t, lab) for (size_t lab = 0; (lab) < (t)->labs_n; (lab)++)
 
 /* An unopened term for all labs of the same ledger, which stores no names. The caller frees its warnings. */
 struct semester semester_quiet_copy(const struct semester *);

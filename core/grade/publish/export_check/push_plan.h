@@ -39,7 +39,7 @@ struct push_plan {
 };
 
 /* A loop that declares a pointer to each target. */
-#define targets_foreach(p, t) for (struct push_target *t = (p)->target; t < (p)->target + (p)->n; t++)
+#define targets_foreach(p, t) for (struct push_target *(t) = (p)->target; (t) < (p)->target + (p)->n; (t)++)
 
 /* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */
 int push_plan_read(struct push_plan *, const char *url, const char *token, const struct class_results *, struct err *);
