@@ -47,7 +47,7 @@ class Assignment:
         self.confirmed = set()                     # hold codes
         self.seen_cells = {}                       # the platform's cells in that roster
         self.tested = None                         # the download that a new gradebook last got
-        self.graded_anew = None, {}                # the files that a new gradebook last got, and its cells
+        self.graded_again = None, {}                # the files that a new gradebook last got, and its cells
 
     def disputed(self, user):
         """Whether two sheets have different marks, so that the score depends on which the instructor chose."""
@@ -151,18 +151,18 @@ class SharedTerm:
 
     def copy_tested_download(self, a):
         """Testing takes most of the time, so the new gradebooks start from one that has read only the download."""
-        tested, anew = self.test.folder / f"tested-{a.name}", self.test.folder / "anew"
+        tested, fresh = self.test.folder / f"tested-{a.name}", self.test.folder / "fresh"
         if a.tested != a.passed["download"]:
             a.tested = a.passed["download"]
             shutil.rmtree(tested, ignore_errors=True)
             self.dlab(*self.put_inputs(a, "download"), "--labs", a.name, out=tested.name)
-        shutil.rmtree(anew, ignore_errors=True)
-        shutil.copytree(tested, anew)
+        shutil.rmtree(fresh, ignore_errors=True)
+        shutil.copytree(tested, fresh)
 
-    def grade_anew(self, a):
+    def grade_again(self, a):
         files = repr((a.passed, a.entries, a.due, a.extensions, sorted(a.confirmed)))
-        if files == a.graded_anew[0]:
-            return a.graded_anew[1]
+        if files == a.graded_again[0]:
+            return a.graded_again[1]
         self.copy_tested_download(a)
         commands = [self.put_entries(a, file, rows) for file, rows in a.entries.items() if rows] or [[]]
         commands[0] += self.put_inputs(a, "roster", "times")
@@ -170,20 +170,20 @@ class SharedTerm:
         for code in sorted((a.confirmed - {"merge-conflict"}) | {"entered-in-canvas", "entered-in-moodle"}):
             commands[-1] += ["--confirm", code]
         for words in commands:
-            self.dlab(*words, "--labs", a.name, out="anew")
+            self.dlab(*words, "--labs", a.name, out="fresh")
             if self.test.status == 2:  # a row had an effect when it was entered, but has none any more
-                a.graded_anew = files, {}
-                self.counts["refused anew"] += 1
+                a.graded_again = files, {}
+                self.counts["refused when graded again"] += 1
                 return {}
-        a.graded_anew = files, self.read_cells("anew")
-        return a.graded_anew[1]
+        a.graded_again = files, self.read_cells("fresh")
+        return a.graded_again[1]
 
     def compare_with_new_gradebook(self):
         for a in self.graded if "files" in PROPERTIES else ():
-            for (name, user), anew in self.grade_anew(a).items():
+            for (name, user), fresh in self.grade_again(a).items():
                 cell = self.cells[name, user]
                 if cell != "held" and not (a.disputed(user) and (name, user) in self.answered):
-                    self.require("files", cell == anew, f"{name} of {user} is {cell}, but {anew} in a new gradebook")
+                    self.require("files", cell == fresh, f"{name} of {user} is {cell}, but {fresh} in a new gradebook")
 
     def check(self):
         self.compare_with_new_gradebook()

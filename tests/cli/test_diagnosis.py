@@ -11,7 +11,7 @@ import tempfile
 import unittest
 
 from harness import DLAB, ROOT, dlab, tally
-from restrictions import SYSCALLS, without
+from restrictions import without
 
 NODE = ["--", sys.executable, ROOT / "tests/nodes/protocol_mistakes.py"]
 CAUSES = ["newline is missing", "dlab dropped", "--first 0", "such messages on purpose"]
@@ -134,7 +134,7 @@ def attempt(case):
 def main():
     cases = [(verdict, test, modes, fabric, wanted)
              for test, modes, fabrics, wanted in VERDICTS for fabric in fabrics.split()]
-    cases += [(usage, *row) for row in USAGE] + [(fallback, call, "plain", "proc") for call in SYSCALLS]
+    cases += [(usage, *row) for row in USAGE] + [(fallback, call, "plain", "proc") for call in ("ptrace", "seccomp")]
     cases += [(fallback, "ptrace", "lockstep", "sim"), (fallback_in_free_play,), (no_fallback_for_determinism,),
               (older_wording,), (luck_is_not_blamed_on_names,), (protocol_message_is_not_unknown,)]
     with concurrent.futures.ThreadPoolExecutor(6) as pool:  # the slow cases wait for a timeout

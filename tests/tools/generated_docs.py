@@ -15,7 +15,7 @@ from harness import ROOT, dlab
 FRONT_PAGES = ROOT / "README.md", ROOT / "stages/README.md"
 GRADEBOOK = ROOT / "stages/manual/gradebook.md"
 FAILING_TEST = "test broadcast -t loss --seed 3 -- python3 tests/wrong/broadcast/fire_and_forget.py"
-HOLD_CODE = re.compile(r'(?:\.code = |struct hold(?:\)| \w+ = )\{ |"code", |#define \w+ )"([a-z-]+)"')
+HOLD_CODE = re.compile(r'(?:\.code = |struct hold(?:\)| \w+ = )\{ |"code", |#define (?!FACT_)\w+ )"([a-z-]+)"')
 
 
 def verdict():
