@@ -107,7 +107,7 @@ class RunFiles(Case):
         live.kill()
         live.wait()
         shutil.copy(self.work / "killed.db", self.work / "early.db")
-        self.assertIn("early.db-wal", self.says("replay early.db", status=3))
+        self.assertIn("early.db-wal", self.says("replay early.db"))
         events = self.dlab("replay killed.db --raw")
         (self.work / "killed.db").rename(self.work / "moved.db")
         self.assertEqual(self.dlab("replay moved.db --raw"), events)

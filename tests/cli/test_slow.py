@@ -188,7 +188,7 @@ class Files(SlowTest):
         shutil.move(self.work / "run.db", self.work / "first.db")
         expected = messages(self.events("first.db"))
         self.assertGreater(len(expected), 100)
-        self.dlab(f"run --from first.db --store fork.db -- {self.RAFT_KV}", typed="go 200\n")
+        self.dlab(f"run --from first.db --store fork.db -- {self.RAFT_KV}")
         self.assertEqual(messages(self.events("fork.db")), expected)
         self.dlab(f"test --scenario x.scenario --seed 1 -- {self.RAFT_KV}")
         self.assertIn("write_ok", self.dlab("demo x.scenario --plain"))

@@ -117,7 +117,8 @@ static void sample_ops(struct sample *s, int n)
 			.shrinkable = i % 5 == 0, .status = (uint8_t)(i % (OP_SKIPPED + 1)), .code = (int16_t)(i - 1),
 			.ordinal = UINT32_MAX - (uint32_t)i, .key = INT64_MIN + i, .value = INT64_MAX - i, .extra = -i, .result = i,
 			.request = SLICE("{\"type\":\"read\"}"), .answer = i % 2 ? SLICE("{}") : SLICE_NONE, .call_ns = i,
-			.return_ns = i % 4 ? i + 1 : INT64_MAX, .call_seq = (uint64_t)i % 20, .return_seq = (uint64_t)i % 10 };
+			.return_ns = i % 4 ? i + 1 : INT64_MAX, .return_seq = (uint64_t)i % 10,
+			.call_seq = i % (OP_SKIPPED + 1) == OP_PENDING ? 0 : (uint64_t)i % 20 };
 	}
 }
 

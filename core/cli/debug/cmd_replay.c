@@ -806,6 +806,9 @@ static int replay(struct options *o, const struct workspace *w, const char *run,
 		rc = cmd_world(&e);
 	} else {
 		struct slice explanation = store_meta_get(r.file, STORE_EXPLANATION);
+		if (!trace_count(r.run.trace))
+			fprintf(stderr, "dlab replay: this run has no events. If you moved it after it was killed, also move the "
+				"-wal file that was beside it, to %s-wal\n", path);
 		if (o->width && !o->again) { /* verdict_layout_of wraps a redirected verdict only if this is set */
 			r.style.width = (int)o->width;
 			setenv("COLUMNS", arena_printf(&r.run.arena, "%d", r.style.width), 1);

@@ -158,27 +158,18 @@ static int open_db(struct store_run *r, struct err *err)
 	return 0;
 }
 
-/* Until it is merged, a killed run has its description and its latest events only in the WAL. */
-static int recover_if_killed(struct store_run *r, struct err *err)
-{
-	const char *writer = store_meta_get(r, STORE_WRITER).s;
-	if (!writer || !owner_is_dead(writer))
-		return 0;
-	db_merge_wal(r->db);
-	return store_events(r) > 0 ? 0 : err_set(err, "%s has no events, because its run was killed. If you moved or copied "
-		"it, they are in the file NAME-wal that was beside it; rename that to %s-wal", r->path, r->path);
-}
-
 struct store_run *store_open(const char *path, struct err *err)
 {
 	struct store_run *r = xcalloc(1, sizeof *r);
 	r->path = xstrdup(path);
 	arena_init(&r->arena);
-	if (open_db(r, err) || check_versions(r, err) || check_schema(r, err) || read_lanes(r, err) ||
-		recover_if_killed(r, err)) {
+	if (open_db(r, err) || check_versions(r, err) || check_schema(r, err) || read_lanes(r, err)) {
 		store_close(r);
 		return NULL;
 	}
+	const char *writer = store_meta_get(r, STORE_WRITER).s;
+	if (writer && owner_is_dead(writer))
+		db_merge_wal(r->db);
 	if (!store_meta_get(r, STORE_CREDENTIALS).s && store_has_packets(r))
 		r->old = xcalloc(1, sizeof *r->old);
 	return r;
