@@ -14,10 +14,10 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
+#include "docker/shaping.h"
 #include "node.h"
 #include "pod.h"
-#include "shaping.h"
 
 enum { POLLS = 12, BACKLOG_OF_CONNECTIONS = 4, COPY_ROOM = 65536, CONTROL_MAX = 4 << 20, STALL_MS = 10 };
 

@@ -10,13 +10,13 @@
 
 #include <netinet/in.h>
 
-#include "child.h"
-#include "link.h"
-#include "node_clock.h"
-#include "proto.h"
+#include "fabric/link.h"
+#include "fabric/node_clock.h"
+#include "fabric/traitor.h"
+#include "process/child.h"
+#include "trace/proto.h"
 #include "report.h"
 #include "tool.h"
-#include "traitor.h"
 
 enum agent_phase { AGENT_DOWN, AGENT_INIT, AGENT_READY };
 

@@ -2,7 +2,7 @@
  * Replies to clients travel through the harness, which alters them itself. */
 #include "agent.h"
 
-#include "byzantine_rules.h"
+#include "docker/byzantine_rules.h"
 
 void byzantine_configure(struct agent *a, struct slice encoded_rules)
 {

@@ -6,7 +6,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "pass.h"
+#include "base/pass.h"
 #include "pod.h"
 
 static int reach_harness(uint64_t token)

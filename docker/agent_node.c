@@ -11,9 +11,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "event_types.h"
-#include "listening_ports.h"
-#include "pass.h"
+#include "base/pass.h"
+#include "process/listening_ports.h"
+#include "trace/event_types.h"
 #include "pod.h"
 
 enum {

@@ -9,7 +9,7 @@
 #include <sys/statvfs.h>
 #include <sys/xattr.h>
 
-#include "files.h"
+#include "base/files.h"
 #include "pod.h"
 
 enum { TABLE_MAX = 1 << 20, OPEN_FOLDERS = 16 };

@@ -5,7 +5,7 @@
 #ifndef DLAB_CONTAINER_STATE_H
 #define DLAB_CONTAINER_STATE_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Appends the description. False if there is state that it cannot describe, such as a VOLUME of the image. */
 bool container_state_describe(struct buf *);

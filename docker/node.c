@@ -19,9 +19,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/pass.h"
+#include "process/hoard.h"
 #include "container_state.h"
-#include "hoard.h"
-#include "pass.h"
 #include "pod.h"
 
 enum { EXIT_NO_AGENT = 125, EXIT_NO_COMMAND = 127, PIPES = 3, LOOK_EVERY_MS = 100 };

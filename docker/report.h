@@ -3,7 +3,7 @@
 #ifndef DLAB_REPORT_H
 #define DLAB_REPORT_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct report {
 	struct buf out;

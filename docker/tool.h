@@ -4,7 +4,7 @@
 
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 
 struct tool_job {
 	char *id, *name, *script; /* owned */

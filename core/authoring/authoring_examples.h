@@ -2,7 +2,7 @@
 #ifndef DLAB_AUTHORING_EXAMPLES_H
 #define DLAB_AUTHORING_EXAMPLES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* --- course_example.c: the course that `dlab course init` writes --- */
 /* Uses this machine's time zone, and due dates from two weeks after `now_s` on. Overwrites nothing. */

@@ -2,8 +2,8 @@
 #ifndef DLAB_COURSE_CHECKS_H
 #define DLAB_COURSE_CHECKS_H
 
-#include "course.h"
-#include "grader.h"
+#include "course/course.h"
+#include "grade/score/grader.h"
 
 /* --- missing_tests.c: tells an instructor beforehand which tests and phases a way of grading lacks. It prints to
  * stderr, and nothing if none is affected --- */

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "course.h"
-#include "file_list.h"
-#include "files.h"
-#include "template.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "course/course.h"
+#include "learner/workspace/template.h"
 
 static const char course_text[] =
 	"# A dlab course. `dlab guide course` describes every key, and\n"

@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "course_copy.h"
-#include "course_text.h"
-#include "files.h"
-#include "registry.h"
-#include "workspace_course.h"
-#include "workspace_labs.h"
+#include "base/files.h"
+#include "course/course_copy.h"
+#include "course/course_text.h"
+#include "course/workspace_course.h"
+#include "judge/lab/registry.h"
+#include "learner/workspace/workspace_labs.h"
 
 /* --- what has changed --- */
 

@@ -3,8 +3,8 @@
 #ifndef DLAB_COURSE_UPDATE_H
 #define DLAB_COURSE_UPDATE_H
 
-#include "course.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "course/course.h"
 
 /* The course must be the followed one. Appends what has changed. */
 int course_update(struct workspace *, const struct course *, struct buf *report, struct err *);

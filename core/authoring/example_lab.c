@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "reference.h"
+#include "base/files.h"
+#include "learner/workspace/reference.h"
 
 #define EXAMPLE "stages/08-real-world/capstone/"
 #define EXAMPLE_REFERENCE EXAMPLE "tickets/solution/python/tickets.py"

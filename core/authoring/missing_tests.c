@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "needs.h"
-#include "style.h"
-#include "text.h"
+#include "base/style.h"
+#include "base/text.h"
+#include "judge/play/needs.h"
 
 static const char AUTOGRADER[] = "The autograder runs every test and phase, even without the sandbox, if its container "
 	"allows ptrace. Docker does by default. Otherwise:";

@@ -1,9 +1,9 @@
 #include "course_checks.h"
 
-#include "reference.h"
-#include "registry.h"
-#include "trials.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/lab/registry.h"
+#include "learner/workspace/reference.h"
+#include "runner/trials.h"
 
 enum { TRIAL_SEEDS = 3 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_PACKAGE_MANIFEST_H
 #define DLAB_PACKAGE_MANIFEST_H
 
-#include "file_list.h"
+#include "base/file_list.h"
 
 /* `written` has the new package's files, relative to `out`. Removes the other files of the previous package, and
  * replaces the manifest. Appends a line to `report` for each removed file, and a warning for each obsolete workflow or

@@ -5,11 +5,11 @@
 #ifndef DLAB_BENCH_H
 #define DLAB_BENCH_H
 
-#include "bottleneck.h"
-#include "jobs.h"
-#include "live_setup.h"
-#include "play.h"
-#include "style.h"
+#include "base/style.h"
+#include "judge/lab/live_setup.h"
+#include "judge/play/play.h"
+#include "runner/jobs.h"
+#include "trace/bottleneck.h"
 
 enum {
 	BENCH_MESSAGE_US = 250, BENCH_LINK_MS = 1, BENCH_LIST_MAX = 16, BENCH_POINTS_MAX = 32,

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "call_origin.h"
-#include "live_workloads.h"
-#include "run_command.h"
-#include "server_lab.h"
+#include "judge/folder/server_lab.h"
+#include "judge/play/live/live_workloads.h"
+#include "scenario/run_command.h"
+#include "trace/call_origin.h"
 
 #define USUAL_CLIENTS "1,4,16,64"
 

@@ -7,9 +7,9 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "axis_scale.h"
-#include "plot_svg.h"
-#include "tint.h"
+#include "export/axis_scale.h"
+#include "export/plot_svg.h"
+#include "export/tint.h"
 
 enum {
 	LEFT = 90, AREA_W = 760, AREA_H = 200, HEAD_H = 76, PANEL_H = AREA_H + 84, LINE_H = 14, MARGIN = 30,

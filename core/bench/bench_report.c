@@ -3,10 +3,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "live_workloads.h"
-#include "node_settings.h"
-#include "text.h"
-#include "workspace.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "judge/play/live/live_workloads.h"
+#include "scenario/node_settings.h"
 
 enum {
 	FIGURES = 4, FIGURE_COLUMNS = 7, BUSIEST_COLUMNS = 10, BAR_MAX = 44, AROUND_BAR = 36,

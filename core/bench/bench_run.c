@@ -6,11 +6,11 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "live_command.h"
-#include "live_workloads.h"
-#include "monitor.h"
-#include "run_command.h"
-#include "work_meter.h"
+#include "judge/play/live/live_command.h"
+#include "judge/play/live/live_workloads.h"
+#include "judge/play/live/monitor.h"
+#include "scenario/run_command.h"
+#include "trace/work_meter.h"
 
 enum { LIMIT_MS = 600000, SETUP_LIMIT_MS = 10000, SETUP_RETRY_MS = 50, SETUP_PAUSE_MS = 500, WINDOW_PARTS = 4 };
 enum { FEW_PAUSES_PERCENT = 10 };

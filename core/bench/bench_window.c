@@ -1,11 +1,11 @@
 
 #include <math.h>
 
+#include "base/text.h"
+#include "judge/play/live/live_load.h"
+#include "judge/play/live/monitor.h"
+#include "trace/field.h"
 #include "bench.h"
-#include "field.h"
-#include "live_load.h"
-#include "monitor.h"
-#include "text.h"
 
 enum {
 	WARM_UP_ROUNDS = 2,

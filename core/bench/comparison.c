@@ -3,14 +3,14 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/compare.h"
+#include "base/workspace.h"
+#include "judge/kv/kv_benchmark.h"
+#include "judge/rules/ledger_benchmark.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/reference.h"
+#include "runner/jobs.h"
 #include "bench.h"
-#include "catalogue.h"
-#include "compare.h"
-#include "jobs.h"
-#include "kv_benchmark.h"
-#include "ledger_benchmark.h"
-#include "reference.h"
-#include "workspace.h"
 
 #define PEAK_THROUGHPUT "peak throughput"
 #define PEAK_FIGURE { PEAK_THROUGHPUT, "peak_requests_per_second", { "peak", "req/s" } }

@@ -6,7 +6,7 @@
 #ifndef DLAB_COMPARISON_H
 #define DLAB_COMPARISON_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum {
 	COMPARISON_LIST_MAX = 6, COMPARISON_SEEDS_MAX = 1000,

@@ -4,15 +4,15 @@
 
 #include <stdlib.h>
 
-#include "claims.h"
-#include "field.h"
-#include "kit.h"
-#include "live_command.h"
-#include "live_workloads.h"
-#include "monitor.h"
-#include "past.h"
-#include "query.h"
-#include "scene.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "judge/play/live/live_command.h"
+#include "judge/play/live/live_workloads.h"
+#include "judge/play/live/monitor.h"
+#include "judge/play/past.h"
+#include "judge/play/scene.h"
+#include "trace/field.h"
 
 enum {
 	RELIABLE_ROUNDS = 4, RUNS_PER_SCRIPT = 6, /* the later rounds have an unreliable network */

@@ -7,17 +7,17 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "arguments.h"
-#include "cmd.h"
-#include "file_list.h"
-#include "hint_conditions.h"
-#include "lab_search.h"
-#include "lesson_view.h"
-#include "out_of_memory.h"
-#include "partial_runs.h"
-#include "seal.h"
-#include "style.h"
-#include "workspace_course.h"
+#include "base/file_list.h"
+#include "base/out_of_memory.h"
+#include "base/style.h"
+#include "cli/command/arguments.h"
+#include "cli/command/cmd.h"
+#include "course/workspace_course.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "learner/catalogue/lab_search.h"
+#include "learner/lessons/lesson_view.h"
+#include "learner/workspace/partial_runs.h"
+#include "process/seal.h"
 
 /* Those of the screen are there when tui/ is (the Makefile says so): without it, the rest works. */
 #ifdef DLAB_TUI

@@ -5,8 +5,8 @@
 #ifndef DLAB_COURSE_H
 #define DLAB_COURSE_H
 
-#include "lab.h"
-#include "scenario.h"
+#include "judge/lab/lab.h"
+#include "scenario/scenario.h"
 
 /* --- course_time.c: the times and durations of a course file. Errors do not name the line: the caller adds it.
  *

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "files.h"
-#include "lab_folder.h"
-#include "markdown_source.h"
-#include "registry.h"
+#include "base/files.h"
+#include "base/markdown_source.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/lab/registry.h"
 
 enum { LESSON_MAX = 1 << 20, COPIED_FILE_MAX = 16 << 20, HASH_DIGITS = 16 };
 

@@ -7,8 +7,8 @@
 #ifndef DLAB_COURSE_COPY_H
 #define DLAB_COURSE_COPY_H
 
+#include "base/file_list.h"
 #include "course.h"
-#include "file_list.h"
 
 /* A line "HASH PATH" for each file of a copy. It detects accidents, not forgery. */
 #define COURSE_MANIFEST "manifest.txt"

@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 
+#include "base/markdown_source.h"
+#include "judge/lab/mit_course.h"
+#include "judge/lab/registry.h"
 #include "course_text.h"
 #include "course_view.h"
-#include "markdown_source.h"
-#include "mit_course.h"
-#include "registry.h"
 
 enum { LESSON_MAX = 1 << 20 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_COURSE_LESSON_H
 #define DLAB_COURSE_LESSON_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Appends the course's lessons/LAB.md as markdown_source.h reads it. Returns 1, or 0 if there is none, or -1. */
 int course_lesson_read(const struct lab *, struct buf *, struct err *);

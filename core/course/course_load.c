@@ -2,16 +2,16 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "base/encoding.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/test_alias.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/folder/server_lab.h"
+#include "judge/lab/registry.h"
+#include "judge/play/scenario_test.h"
 #include "course.h"
 #include "course_copy.h"
-#include "encoding.h"
-#include "file_list.h"
-#include "files.h"
-#include "lab_folder.h"
-#include "registry.h"
-#include "scenario_test.h"
-#include "server_lab.h"
-#include "test_alias.h"
 
 int course_file(const struct course *c, const char *relative, struct buf *path, struct err *e)
 {

@@ -2,11 +2,11 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/file_list.h"
+#include "base/text.h"
+#include "judge/play/scenario_test.h"
+#include "scenario/scenario_syntax.h"
 #include "course.h"
-#include "file_list.h"
-#include "scenario_syntax.h"
-#include "scenario_test.h"
-#include "text.h"
 
 enum { WORD_MAX_BYTES = 40, TEXT_MAX_BYTES = 200, POINTS_MAX = 100000, FREE_DAYS_MAX = 366, WITHHELD_MAX = 100000000,
 	EXTENSIONS_MAX = 5000, MANUAL_MAX = 32, KEYS_MAX = 32 };

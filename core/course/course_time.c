@@ -6,9 +6,9 @@
 #include <strings.h>
 #include <time.h>
 
-#include "compare.h"
-#include "scenario_syntax.h"
-#include "timestamp.h"
+#include "base/compare.h"
+#include "grade/intake/timestamp.h"
+#include "scenario/scenario_syntax.h"
 
 enum { YEAR_MIN = 2000, YEAR_MAX = 2200, DURATION_MAX_S = 366 * DAY_S, ZONE_MAX = 64, LOOKUPS_KEPT = 251 };
 

@@ -1,6 +1,6 @@
 #include "course_view.h"
 
-#include "registry.h"
+#include "judge/lab/registry.h"
 
 static struct course *followed;
 

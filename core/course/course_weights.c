@@ -1,8 +1,8 @@
 #include "course_copy.h"
 
-#include "encoding.h"
-#include "files.h"
-#include "test_alias.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "base/test_alias.h"
 
 enum { RUBRIC_MAX = 4 << 20 };
 

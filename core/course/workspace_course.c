@@ -2,13 +2,13 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "judge/lab/mit_course.h"
 #include "course_copy.h"
 #include "course_text.h"
 #include "course_view.h"
-#include "files.h"
-#include "mit_course.h"
-#include "workspace.h"
 
 #define README_BEGIN "<!-- `dlab course update` rewrites this section. -->\n"
 #define README_END "<!-- End of the section. -->\n"

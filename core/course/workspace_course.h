@@ -8,8 +8,8 @@
 #ifndef DLAB_WORKSPACE_COURSE_H
 #define DLAB_WORKSPACE_COURSE_H
 
+#include "base/json.h"
 #include "course.h"
-#include "json.h"
 
 #define COURSE_COPIES ".course"
 /* If this variable is set, no workspace's course and no installed course is followed. Graders set it for the dlab

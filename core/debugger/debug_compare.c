@@ -1,7 +1,7 @@
 #include "debug_replay.h"
 
-#include "node_steps.h"
-#include "text.h"
+#include "base/text.h"
+#include "trace/node_steps.h"
 
 enum { OUTPUT_COLUMNS = 400 };
 

@@ -9,9 +9,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "compare.h"
-#include "files.h"
-#include "libc_compat.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/libc_compat.h"
 
 enum { POLL_MS = 50, TEXT_MAX = 1 << 20 };
 

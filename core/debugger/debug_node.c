@@ -11,10 +11,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "proto.h"
-#include "subprocess.h"
-#include "text.h"
+#include "base/files.h"
+#include "base/subprocess.h"
+#include "base/text.h"
+#include "trace/proto.h"
 
 enum { POLL_MS = 20, LOG_TAIL_BYTES = 2000, IDLE_POLLS = 2, IDLE_WAIT_S = 10, EXIT_NO_PROGRAM = 127 };
 enum { SCRIPT_BYTES_MAX = 1 << 16 };

@@ -15,9 +15,9 @@
 
 #include <signal.h>
 
-#include "child.h"
-#include "debugger_choice.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "process/child.h"
+#include "report/debugger_choice.h"
 
 enum debug_note {
 	NOTE_LOADED = 'l',  /* the launcher for Python or Node.js is ready */

@@ -4,11 +4,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "files.h"
-#include "fork_server.h"
-#include "install_advice.h"
-#include "program_kind.h"
-#include "text.h"
+#include "base/files.h"
+#include "base/install_advice.h"
+#include "base/text.h"
+#include "process/fast_start/fork_server.h"
+#include "process/program_kind.h"
 
 #define VENV_PYTHON ".venv/bin/python"
 

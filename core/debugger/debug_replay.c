@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "byzantine_mark.h"
-#include "node_start.h"
-#include "node_steps.h"
-#include "report.h"
-#include "stored_data.h"
-#include "text.h"
-#include "traced_step.h"
-#include "writes.h"
+#include "base/text.h"
+#include "fabric/node_start.h"
+#include "fabric/traced_step.h"
+#include "judge/play/faults/stored_data.h"
+#include "process/writes.h"
+#include "report/report.h"
+#include "trace/byzantine_mark.h"
+#include "trace/node_steps.h"
 
 enum { EVENT_COLUMNS = 400, SLOW_STEP_S = 10, EXIT_WAIT_MS = 1000 };
 

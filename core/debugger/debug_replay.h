@@ -5,9 +5,9 @@
 #ifndef DLAB_DEBUG_REPLAY_H
 #define DLAB_DEBUG_REPLAY_H
 
+#include "base/style.h"
+#include "fabric/route.h"
 #include "debug_node.h"
-#include "route.h"
-#include "style.h"
 
 /* All borrowed. */
 struct replay_spec {

@@ -4,7 +4,7 @@
 #include <sys/ioctl.h>
 #include <time.h>
 
-#include "node_steps.h"
+#include "trace/node_steps.h"
 
 enum {
 	IDLE_POLLS = 2, AT_PROMPT_POLL_MS = 20,

@@ -3,13 +3,13 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "body_text.h"
-#include "call_stacks.h"
-#include "cited_steps.h"
-#include "compare.h"
-#include "node_steps.h"
-#include "rows.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "trace/call_stacks.h"
+#include "trace/node_steps.h"
+#include "trace/rows.h"
+#include "verdict/body_text.h"
+#include "verdict/cited_steps.h"
 
 enum { BRIEF_OUTPUTS = 4, BRIEF_COLUMNS = 110, WHOLE_COLUMNS = 2000, ENTRY_ROWS = 3 };
 

@@ -6,8 +6,8 @@
 #ifndef DLAB_STEP_LIST_H
 #define DLAB_STEP_LIST_H
 
-#include "store.h"
-#include "verdict_layout.h"
+#include "trace/store/store.h"
+#include "verdict/verdict_layout.h"
 
 struct step_list;
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_BYZANTINE_RULES_H
 #define DLAB_BYZANTINE_RULES_H
 
-#include "traitor.h"
+#include "fabric/traitor.h"
 
 /* Appends the rules, the signed fields and the config as one line of JSON, without a newline. */
 void byzantine_rules_encode(struct buf *out, const struct traitors *rules);

@@ -1,7 +1,7 @@
 #include "compose_project.h"
 
+#include "base/owner.h"
 #include "docker_sweep.h"
-#include "owner.h"
 
 static bool is_of_project(const struct compose_project *p, const json_t *thing)
 {

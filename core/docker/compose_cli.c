@@ -7,8 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "guard.h"
-#include "subprocess.h"
+#include "base/subprocess.h"
+#include "process/guard.h"
 
 enum { REASON_MAX = 700 };
 

@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "file_list.h"
-#include "files.h"
+#include "base/file_list.h"
+#include "base/files.h"
 
 const char *container_name(const json_t *container)
 {

@@ -8,8 +8,8 @@
 #include <sys/file.h>
 #include <sys/socket.h>
 
+#include "process/guard.h"
 #include "docker_sweep.h"
-#include "guard.h"
 
 enum { LATE_CREATION_MS = 1000, LATE_SWEEPS = 3, STOP_POLL_MS = 20 };
 

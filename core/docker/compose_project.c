@@ -8,12 +8,12 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/file_list.h"
+#include "base/files.h"
+#include "scenario/node_names.h"
 #include "docker_image.h"
 #include "docker_pods.h"
 #include "docker_sweep.h"
-#include "file_list.h"
-#include "files.h"
-#include "node_names.h"
 #include "shaping.h"
 
 /* --- reading --- */

@@ -7,8 +7,8 @@
 
 #include <sys/types.h>
 
+#include "trace/lanes.h"
 #include "docker_api.h"
-#include "lanes.h"
 
 /* --- compose_cli.c: runs Docker Compose, version 2 or later: the plugin `docker compose`, or else
  * `docker-compose` --- */

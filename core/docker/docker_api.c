@@ -7,9 +7,9 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "install_advice.h"
-#include "out_of_memory.h"
-#include "libcurl.h"
+#include "base/install_advice.h"
+#include "base/out_of_memory.h"
+#include "net/libcurl.h"
 
 enum {
 	VERSION_LEAST = 40, VERSION_MOST = 44, /* of the Engine API: 1.40, 1.44 */

@@ -9,8 +9,8 @@
 
 #include <poll.h>
 
-#include "child.h"
-#include "json.h"
+#include "base/json.h"
+#include "process/child.h"
 
 struct docker;
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "box.h"
+#include "sandbox/box.h"
 #include "docker_api.h"
 #include "docker_image.h"
 #include "docker_pods.h"

@@ -4,7 +4,7 @@
 #ifndef DLAB_DOCKER_COMMAND_H
 #define DLAB_DOCKER_COMMAND_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* What it says is written to `log`. Its exit status; -1 and an error when it could not be run. image: NULL is dlab's
  * own, a Debian with Python. */

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 static bool kernel_is_at_least(const char *version, long major, long minor)
 {

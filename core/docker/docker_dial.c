@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "pass.h"
+#include "base/pass.h"
 
 #define SOCKET_NAME "harness.sock"
 

@@ -5,8 +5,8 @@
 #ifndef DLAB_DOCKER_IMAGE_H
 #define DLAB_DOCKER_IMAGE_H
 
+#include "fabric/fabric.h"
 #include "docker_api.h"
-#include "fabric.h"
 
 /* --- runtime_image.c: chooses the image for nodes that need Java, Node.js or servers, which the agent image lacks, and
  * the image in which a submission is built --- */

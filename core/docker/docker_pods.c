@@ -8,16 +8,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/lab_sdk.h"
+#include "base/workspace.h"
+#include "fabric/node_start.h"
+#include "fabric/server_node.h"
+#include "process/guard.h"
+#include "process/status_line.h"
 #include "docker_image.h"
 #include "docker_sweep.h"
-#include "files.h"
-#include "guard.h"
-#include "lab_sdk.h"
-#include "node_start.h"
-#include "server_node.h"
-#include "status_line.h"
-#include "workspace.h"
 
 #define HARNESS_FOLDER "/dlab-harness" /* docker/pod.h */
 #define TOOLS_FOLDER "/dlab-tools"     /* likewise */

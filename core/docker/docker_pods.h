@@ -7,8 +7,8 @@
 #ifndef DLAB_DOCKER_PODS_H
 #define DLAB_DOCKER_PODS_H
 
+#include "fabric/fabric.h"
 #include "docker_api.h"
-#include "fabric.h"
 #include "shaping.h"
 
 /* --- docker_compat.c: the differences between Docker, rootless Docker and Podman that affect dlab --- */

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/owner.h"
 #include "compose_project.h"
-#include "owner.h"
 
 enum { SESSION_LIMIT_MS = 10000, BEFORE_RUN_LIMIT_MS = 500, PAUSE_MS = 50 };
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-#include "proto.h"
+#include "trace/proto.h"
 
 enum { HEAD = 8, STDOUT_FRAME = 1, READ_ROOM = 64 << 10 };
 enum { MOST = 2 * UINT16_MAX + 4096 }; /* the longest report is a whole packet in hexadecimal */

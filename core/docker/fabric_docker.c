@@ -14,7 +14,7 @@
  * exits are reported by compose_watch.c instead of their agents.
  *
  * The link faults of one instant form one change, which is applied before anything else happens (apply_change). */
-#include "fabric.h"
+#include "fabric/fabric.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -26,23 +26,23 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/slice_split.h"
+#include "fabric/fault_support.h"
+#include "fabric/machine_delay.h"
+#include "fabric/move_texts.h"
+#include "fabric/route.h"
+#include "fabric/server_node.h"
+#include "process/child.h"
+#include "process/guard.h"
+#include "process/hoard.h"
+#include "process/listening_ports.h"
 #include "byzantine_rules.h"
-#include "child.h"
 #include "compose_pods.h"
 #include "docker_api.h"
 #include "docker_pods.h"
 #include "fabric_docker.h"
-#include "fault_support.h"
-#include "guard.h"
-#include "hoard.h"
-#include "listening_ports.h"
-#include "machine_delay.h"
-#include "move_texts.h"
 #include "packet_capture.h"
-#include "route.h"
-#include "server_node.h"
 #include "shaping.h"
-#include "slice_split.h"
 
 enum {
 	LAG_MS = 3,

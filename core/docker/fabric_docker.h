@@ -2,8 +2,8 @@
 #ifndef DLAB_FABRIC_DOCKER_H
 #define DLAB_FABRIC_DOCKER_H
 
-#include "event.h"
-#include "link.h"
+#include "fabric/link.h"
+#include "trace/event.h"
 
 /* --- docker_wires.c: the messages from one node to the others that were sent and of whose end nobody has spoken. Pure.
  *

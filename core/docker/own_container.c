@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { MOUNTINFO_MAX_BYTES = 4 << 20 };
 

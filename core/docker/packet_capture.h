@@ -9,9 +9,9 @@
 #ifndef DLAB_PACKET_CAPTURE_H
 #define DLAB_PACKET_CAPTURE_H
 
+#include "fabric/route.h"
+#include "trace/decode/packet_record.h"
 #include "fabric_docker.h"
-#include "packet_record.h"
-#include "route.h"
 #include "shaping.h"
 
 enum { CAPTURE_LOG_GROUP = 1 };

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "file_list.h"
-#include "server_node.h"
+#include "base/file_list.h"
+#include "fabric/server_node.h"
 
 /* A class file starts with a magic number, a minor and a major version (JVM Specification, section 4.1). */
 enum { IMAGE_JAVA_RELEASE = 17, MAJOR_MINUS_RELEASE = 44, CLASS_HEADER_BYTES = 8, SHEBANG_MAX_BYTES = 256 };

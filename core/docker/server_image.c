@@ -1,8 +1,8 @@
 
 #include <stdlib.h>
 
+#include "fabric/server_node.h"
 #include "docker_image.h"
-#include "server_node.h"
 
 bool is_server_image(const struct cluster *c)
 {

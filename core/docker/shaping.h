@@ -14,7 +14,7 @@
 #ifndef DLAB_SHAPING_H
 #define DLAB_SHAPING_H
 
-#include "link.h"
+#include "fabric/link.h"
 
 #define SHAPING_CLEAR_TC "qdisc del dev eth0 root\n"
 #define SHAPING_CLEAR_TC_OF "qdisc del dev eth%d root\n"

@@ -3,7 +3,7 @@
 #include <dirent.h>
 #include <stdlib.h>
 
-#include "files.h"
+#include "base/files.h"
 
 static char *find_site_packages(const char *lib)
 {

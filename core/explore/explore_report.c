@@ -1,6 +1,6 @@
 #include "explorer.h"
 
-#include "text.h"
+#include "base/text.h"
 
 enum { CONFIG_COLUMNS = 36, BAR_WIDTH = 20 };
 

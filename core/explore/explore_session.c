@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "build_id.h"
-#include "files.h"
-#include "node_fingerprint.h"
-#include "workspace.h"
+#include "base/build_id.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "runner/node_fingerprint.h"
 
 enum { SAVE_MS = 1000, TERMINAL_PROGRESS_MS = 100, PIPE_PROGRESS_MS = 10000 };
 

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "format_version.h"
+#include "base/files.h"
+#include "base/format_version.h"
 
 enum { FORMAT = 1, FILE_MAX = 1 << 16 };
 

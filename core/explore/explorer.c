@@ -1,5 +1,5 @@
+#include "judge/lab/phase.h"
 #include "explorer.h"
-#include "phase.h"
 
 #include <stdlib.h>
 

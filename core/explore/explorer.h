@@ -15,9 +15,9 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "fault_schedule.h"
-#include "jobs.h"
-#include "style.h"
+#include "base/style.h"
+#include "judge/search/fault_schedule.h"
+#include "runner/jobs.h"
 
 /* --- explore_state.c: how far `dlab explore` has come, and the file that keeps it between commands.
  *

@@ -1,9 +1,9 @@
 /* check_html.c - the page of `dlab check --html`. This file writes the data, whose form timeline.js describes; all text
  * from the history is inside that JSON. A value is written once, however many operations have it. */
+#include "base/text.h"
 #include "check_result.h"
 #include "export.h"
 #include "export_player.h"
-#include "text.h"
 #include "timeline.h"
 
 enum { VALUE_COLUMNS = 400, FLUSH_BYTES = 1 << 16 };

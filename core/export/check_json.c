@@ -1,6 +1,6 @@
 /* check_json.c - the report of `dlab check --json`. It is written as text, because jansson cannot hold every number. */
+#include "base/text.h"
 #include "check_result.h"
-#include "text.h"
 
 enum { FORMAT = 1, DESCRIPTION_COLUMNS = 1000 };
 

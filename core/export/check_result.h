@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "ops_file.h"
+#include "judge/check/ops_file.h"
 
 enum { CHECK_NOTES_MAX = 5 };
 

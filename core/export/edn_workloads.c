@@ -1,7 +1,7 @@
 #include "export_edn.h"
 
-#include "canon.h"
-#include "proto.h"
+#include "trace/canon.h"
+#include "trace/proto.h"
 
 /* --- values --- */
 

@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
-#include "proto.h"
-#include "text.h"
+#include "base/text.h"
+#include "trace/proto.h"
 
 /* EDN has the escapes of JSON, except for "\/". */
 static void add_json_string(struct buf *b, struct slice quoted)

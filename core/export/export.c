@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "byzantine_mark.h"
-#include "event_types.h"
+#include "base/text.h"
+#include "trace/byzantine_mark.h"
+#include "trace/event_types.h"
+#include "trace/rows.h"
 #include "export_player.h"
 #include "plot_svg.h"
-#include "rows.h"
-#include "text.h"
 
 extern const struct export_format export_json, export_shiviz, export_mermaid, export_svg, export_html,
 	export_html_player, export_otlp, export_edn;

@@ -9,10 +9,10 @@
 
 #include <stdio.h>
 
-#include "event.h"
-#include "packet_message.h"
-#include "store.h"
-#include "stored_links.h"
+#include "trace/event.h"
+#include "trace/packet_message.h"
+#include "trace/store/store.h"
+#include "trace/store/stored_links.h"
 
 enum { EXPORT_WORDS_MAX = 32, EXPORT_PAGE = 256, EXPORT_ASKED_WRONGLY = -2 };
 

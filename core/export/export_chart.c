@@ -1,7 +1,7 @@
 #include "export_player.h"
 
-#include "observer.h"
-#include "run_picture.h"
+#include "judge/lab/run_picture.h"
+#include "trace/observer.h"
 
 /* To keep the page small, the picture covers only some events: the last ones, or those around the failure. */
 enum { EVENTS_MOST = 2500, AFTER_FAILURE = 250 };

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
+#include "trace/canon.h"
+#include "trace/op_facts.h"
+#include "trace/proto.h"
 #include "export.h"
-#include "op_facts.h"
-#include "proto.h"
 
 extern const struct export_format export_edn;
 

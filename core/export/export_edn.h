@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-#include "store.h"
+#include "trace/store/store.h"
 
 /* Writes the history of a finished run. Returns the number of events, or -1 if the run file cannot be read.
  * The caller checks the stream for write errors. */

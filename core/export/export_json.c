@@ -1,10 +1,10 @@
 /* JSON lines: one object for the run, then one for each event. cmd_export.c documents the keys. */
-#include "byzantine_mark.h"
+#include "base/text.h"
+#include "trace/byzantine_mark.h"
+#include "trace/proto.h"
+#include "trace/work_meter.h"
+#include "verdict/live_report.h"
 #include "export.h"
-#include "live_report.h"
-#include "proto.h"
-#include "text.h"
-#include "work_meter.h"
 
 extern const struct export_format export_json;
 

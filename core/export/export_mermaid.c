@@ -3,8 +3,8 @@
  * Mermaid draws a message as one level line, so a message stands where it ended; where it left is said only when it
  * has not ended. Its syntax knows no quotes: a character that could be a sign of it is written as
  * a numeric entity, "#35;". */
+#include "base/text.h"
 #include "export_scene.h"
-#include "text.h"
 
 extern const struct export_format export_mermaid;
 

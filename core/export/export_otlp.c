@@ -4,8 +4,8 @@
  * of base64, and enums are numbers. */
 #include <sys/stat.h>
 
+#include "base/text.h"
 #include "spans.h"
-#include "text.h"
 
 extern const struct export_format export_otlp;
 

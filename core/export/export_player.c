@@ -2,14 +2,14 @@
  * for player.js, which says their form.
  *
  * The board is the one of the dashboard (board.h): it is folded here, and the page only shows it. */
-#include "board.h"
-#include "byzantine_mark.h"
+#include "trace/board.h"
+#include "trace/byzantine_mark.h"
 #include "export_player.h"
-#include "lab_terms.h"
-#include "reachability.h"
+#include "trace/lab_terms.h"
+#include "trace/reachability.h"
 #include "player.h"
-#include "text.h"
-#include "work_meter.h"
+#include "base/text.h"
+#include "trace/work_meter.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -5,10 +5,10 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/text.h"
 #include "export_scene.h"
 #include "plot.h"
 #include "plot_svg.h"
-#include "text.h"
 
 enum {
 	WIDTH = PLOT_SVG_WIDTH, LEFT = 90, COLUMNS = 110, COLUMN_W = 9, AREA_W = COLUMNS * COLUMN_W, CHAR_W = 7,

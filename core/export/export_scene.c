@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "moment.h"
-#include "lab_terms.h"
-#include "text.h"
+#include "base/compare.h"
+#include "trace/moment.h"
+#include "trace/lab_terms.h"
+#include "base/text.h"
 
 enum { EVIDENCE = 64, TEXT_BYTES = 1000 };
 

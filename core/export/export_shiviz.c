@@ -9,8 +9,8 @@
  * happens at a host of its own, "lab". */
 #include <stdlib.h>
 
+#include "base/text.h"
 #include "export.h"
-#include "text.h"
 
 extern const struct export_format export_shiviz;
 

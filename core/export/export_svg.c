@@ -11,8 +11,8 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/text.h"
 #include "export_scene.h"
-#include "text.h"
 #include "tint.h"
 
 extern const struct export_format export_svg;

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
-#include "counter_sums.h"
-#include "set_workload.h"
-#include "txn_verdict.h"
+#include "judge/check/counter_sums.h"
+#include "judge/rules/set_workload.h"
+#include "judge/rules/txn_verdict.h"
+#include "trace/canon.h"
 
 enum { DUPLICATES_SHOWN = 48, WORST_STALE_SHOWN = 8 }; /* as in Jepsen */
 

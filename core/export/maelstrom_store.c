@@ -6,7 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 #include "plot_svg.h"
 
 #define STORE "store"

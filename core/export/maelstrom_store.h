@@ -4,8 +4,8 @@
 #ifndef DLAB_MAELSTROM_STORE_H
 #define DLAB_MAELSTROM_STORE_H
 
+#include "judge/maelstrom/maelstrom.h"
 #include "export_edn.h"
-#include "maelstrom.h"
 
 /* All borrowed. */
 struct maelstrom_record {

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "base.h"
+#include "base/base.h"
 
 struct output_file {
 	const char *path; /* borrowed; NULL: stdout */

@@ -3,14 +3,14 @@
 
 #include <stdlib.h>
 
-#include "board.h"
-#include "call_origin.h"
-#include "compare.h"
-#include "error_result.h"
-#include "field.h"
-#include "proto.h"
-#include "reachability.h"
-#include "store_ops.h"
+#include "base/compare.h"
+#include "trace/board.h"
+#include "trace/call_origin.h"
+#include "trace/error_result.h"
+#include "trace/field.h"
+#include "trace/proto.h"
+#include "trace/reachability.h"
+#include "trace/store/store_ops.h"
 
 enum { USUAL_TIMEOUT_S = 5 };
 

@@ -8,9 +8,9 @@
 #ifndef DLAB_PLOT_H
 #define DLAB_PLOT_H
 
+#include "trace/moment.h"
+#include "trace/store/store.h"
 #include "axis_scale.h"
-#include "moment.h"
-#include "store.h"
 
 /* "No such key" and a failed compare-and-set are errors of the protocol, but the service has worked: they are OK. */
 enum plot_outcome { PLOT_OK, PLOT_ERROR, PLOT_TIMEOUT, PLOT_WAITING, PLOT_OUTCOMES };

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "vtime/time_units.h"
 #include "plot.h"
-#include "time_units.h"
 
 enum { DECADES_LEAST = 3, MS_DECADES = 3, IDLE_PARTS = 7, STEADY_LEAST = 2 };
 

@@ -1,10 +1,10 @@
 /* public_player.c - the player of a run, without anything that could reveal a node's source or its machine. */
 #include <stdlib.h>
 
+#include "base/json.h"
+#include "base/out_of_memory.h"
+#include "trace/fault.h"
 #include "export_player.h"
-#include "fault.h"
-#include "json.h"
-#include "out_of_memory.h"
 
 #define WORD_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 #define PROTOCOL_WORDS \

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "maelstrom.h"
+#include "fabric/server_node.h"
+#include "judge/maelstrom/maelstrom.h"
+#include "judge/play/scenario_test.h"
 #include "runfile.h"
-#include "scenario_test.h"
-#include "server_node.h"
 
 static void print_option(struct buf *b, const char *option, struct store_run *r, const char *key)
 {

@@ -2,7 +2,7 @@
 #ifndef DLAB_REPEAT_COMMAND_H
 #define DLAB_REPEAT_COMMAND_H
 
-#include "store.h"
+#include "trace/store/store.h"
 
 /* What is to differ from the recording. All zero: nothing. */
 struct repeat_changes {

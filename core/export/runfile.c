@@ -6,15 +6,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "fault_schedule.h"
-#include "lesson_files.h"
-#include "maelstrom.h"
-#include "registry.h"
-#include "scenario_test.h"
-#include "sdk_version.h"
-#include "test_alias.h"
-#include "text.h"
-#include "workload_labs.h"
+#include "base/sdk_version.h"
+#include "base/test_alias.h"
+#include "base/text.h"
+#include "judge/lab/registry.h"
+#include "judge/lab/workload_labs.h"
+#include "judge/maelstrom/maelstrom.h"
+#include "judge/play/scenario_test.h"
+#include "judge/search/fault_schedule.h"
+#include "scenario/lesson_files.h"
 
 /* --- finding --- */
 

@@ -7,9 +7,9 @@
 
 #include <sys/types.h>
 
-#include "run.h"
-#include "store.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/play/run.h"
+#include "trace/store/store.h"
 
 /* The path that RUN means: a file, LAB or LAB/TEST (the newest of these in .dlab/runs), or NULL (the newest of all).
  * Owned by the caller; NULL and an error when there is none. */

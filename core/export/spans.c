@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
-#include "proto.h"
-#include "text.h"
+#include "base/text.h"
+#include "trace/canon.h"
+#include "trace/proto.h"
 
 /* A longer causal chain, such as a circulating token, continues in a new trace. */
 enum { DEPTH_MAX = 100, TEXT_COLUMNS = 1000 };

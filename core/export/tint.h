@@ -5,7 +5,7 @@
 #ifndef DLAB_TINT_H
 #define DLAB_TINT_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* light and dark: "--paper:#fff;--ink:#1b1f24;"; each name of the rules is in both. */
 void tint_print(struct buf *, const char *rules, const char *light, const char *dark);

@@ -15,11 +15,11 @@
 #include <netinet/in.h>
 #include <sys/types.h>
 
-#include "arena.h"
-#include "event_types.h"
-#include "fault.h"
-#include "lanes.h"
-#include "proto.h"
+#include "base/arena.h"
+#include "trace/event_types.h"
+#include "trace/fault.h"
+#include "trace/lanes.h"
+#include "trace/proto.h"
 #include "traitor.h"
 
 /* Of the init that c0 says to each node. */

@@ -16,16 +16,16 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "child.h"
-#include "connections.h"
+#include "process/child.h"
+#include "process/connections.h"
+#include "process/guard.h"
+#include "process/listening_ports.h"
+#include "process/slow_start.h"
 #include "fault_support.h"
-#include "guard.h"
-#include "listening_ports.h"
 #include "machine_delay.h"
 #include "move_texts.h"
 #include "node_start.h"
 #include "server_node.h"
-#include "slow_start.h"
 
 enum { BACKLOG_MAX = 16 << 20, CONNECT_EVERY_MS = 10, REAP_EVERY_MS = 100, EXIT_WAIT_MS = 1000, DRAIN_ROUNDS = 64 };
 

@@ -20,13 +20,13 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "child.h"
-#include "costly_asserts.h"
+#include "base/costly_asserts.h"
+#include "process/child.h"
+#include "process/guard.h"
+#include "process/profile.h"
 #include "fabric_sim.h"
-#include "guard.h"
 #include "launcher.h"
 #include "move_texts.h"
-#include "profile.h"
 #include "server_node.h"
 #include "stack_probe.h"
 

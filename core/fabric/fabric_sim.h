@@ -6,12 +6,12 @@
 #include <sched.h>
 #include <signal.h>
 
-#include "net.h"
+#include "net/net.h"
+#include "process/slow_start.h"
+#include "process/writes.h"
+#include "vtime/ticks.h"
 #include "node_start.h"
 #include "sleep_watch.h"
-#include "slow_start.h"
-#include "ticks.h"
-#include "writes.h"
 
 enum { HOARD_CHECK = 1024 /* steps */ };
 

@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "byzantine_mark.h"
+#include "trace/byzantine_mark.h"
 #include "interceptor.h"
 
 struct twins {

@@ -1,8 +1,8 @@
 /* fault_support.c - which faults a fabric can inject, and why it refuses the others. */
 #include "fault_support.h"
 
+#include "vtime/vtime.h"
 #include "server_node.h"
-#include "vtime.h"
 
 #define UNAVAILABLE_NOTE "faults that are unavailable for sockets here:"
 

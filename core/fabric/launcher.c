@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "box.h"
-#include "fork_server.h"
-#include "node_pool.h"
-#include "program_kind.h"
-#include "runtime_pool.h"
-#include "stranger.h"
+#include "process/fast_start/fork_server.h"
+#include "process/fast_start/node_pool.h"
+#include "process/fast_start/runtime_pool.h"
+#include "process/program_kind.h"
+#include "process/stranger.h"
+#include "sandbox/box.h"
 
 enum repeat { REPEAT_NONE, REPEAT_FAILURE, REPEAT_LOST_HOST };
 

@@ -6,8 +6,8 @@
 #ifndef DLAB_LAUNCHER_H
 #define DLAB_LAUNCHER_H
 
-#include "child.h"
-#include "start_plan.h"
+#include "process/child.h"
+#include "process/fast_start/start_plan.h"
 
 struct box_place;
 struct guard;

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "arena.h"
-#include "costly_asserts.h"
+#include "base/arena.h"
+#include "base/costly_asserts.h"
+#include "trace/proto.h"
 #include "move_texts.h"
-#include "proto.h"
 
 /* How chance is spent. Every directed pair has a generator of its own, so that traffic on one link does not
  * change the luck of another. Every message takes the same draws in the same order (struct draws), whatever

@@ -12,8 +12,8 @@
 #ifndef DLAB_LINK_H
 #define DLAB_LINK_H
 
-#include "fault.h"
-#include "lanes.h"
+#include "trace/fault.h"
+#include "trace/lanes.h"
 
 /* ITEM_RELEASE ends a timed hold (single_faults.h). */
 enum link_item_kind { ITEM_MESSAGE, ITEM_TIMER, ITEM_RELEASE };

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "proc_tree.h"
+#include "process/proc_tree.h"
 
 enum { SPIN_SAMPLES = 100, SPIN_SAMPLE_MS = 20, STAT_LINE_MAX = 1024 };
 

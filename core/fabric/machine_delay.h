@@ -6,7 +6,7 @@
 
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 
 /* The rules of a run without a verdict that is the machine's fault. */
 #define RULE_MACHINE_TOO_SLOW "the machine was too slow"

@@ -2,7 +2,7 @@
 #ifndef DLAB_MOVE_TEXTS_H
 #define DLAB_MOVE_TEXTS_H
 
-#include "arena.h"
+#include "base/arena.h"
 #include "link.h"
 
 struct router;

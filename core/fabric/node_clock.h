@@ -5,7 +5,7 @@
 #ifndef DLAB_NODE_CLOCK_H
 #define DLAB_NODE_CLOCK_H
 
-#include "fault.h"
+#include "trace/fault.h"
 
 struct node_clock {
 	struct local_clock local;

@@ -7,19 +7,19 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "files.h"
-#include "fork_server.h"
-#include "guard.h"
-#include "lab_sdk.h"
+#include "base/files.h"
+#include "base/lab_sdk.h"
+#include "base/workspace.h"
+#include "process/fast_start/fork_server.h"
+#include "process/guard.h"
+#include "process/profile.h"
+#include "process/program_kind.h"
+#include "process/rough_clock.h"
+#include "process/stranger.h"
+#include "sandbox/box.h"
 #include "launcher.h"
-#include "profile.h"
-#include "program_kind.h"
-#include "rough_clock.h"
 #include "server_node.h"
 #include "stack_probe.h"
-#include "stranger.h"
-#include "workspace.h"
 
 extern char **environ;
 

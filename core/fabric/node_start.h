@@ -2,11 +2,11 @@
 #ifndef DLAB_NODE_START_H
 #define DLAB_NODE_START_H
 
-#include "child.h"
-#include "hoard.h"
-#include "json.h"
+#include "base/json.h"
+#include "process/child.h"
+#include "process/hoard.h"
+#include "vtime/vtime.h"
 #include "route.h"
-#include "vtime.h"
 
 enum { NODE_HOST_ENTRIES = NODES_MAX + 2 /* with HOSTNAME */ };
 

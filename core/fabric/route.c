@@ -7,13 +7,13 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "byzantine_mark.h"
+#include "trace/byzantine_mark.h"
+#include "trace/show.h"
+#include "verdict/log_text.h"
+#include "vtime/vtime.h"
 #include "interceptor.h"
-#include "log_text.h"
 #include "move_texts.h"
-#include "show.h"
 #include "stack_probe.h"
-#include "vtime.h"
 
 enum { BAD_TEXT_MAX = 300, LOG_KEPT_BYTES = 32 << 10 };
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "install_advice.h"
+#include "base/install_advice.h"
 
 #define SERVER_FOLDERS "/usr/local/sbin:/usr/sbin:/sbin" /* SERVER_NODE adds them to PATH too */
 

@@ -11,7 +11,7 @@
 #ifndef DLAB_SERVER_NODE_H
 #define DLAB_SERVER_NODE_H
 
-#include "arena.h"
+#include "base/arena.h"
 
 #define SERVER_NODE "/core/sdk/server/server_node.py" /* below dlab's home */
 /* The rule of a result without a verdict whose run file is kept for its logs. */

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "listening_ports.h"
-#include "packet_record.h"
+#include "process/listening_ports.h"
+#include "trace/decode/packet_record.h"
 #include "server_node.h"
 
 #define SUBNET "10.199.0."

@@ -5,7 +5,7 @@
  * (vtime.h). Such a node takes part by its clock: it runs until somebody else is due, and every line that it
  * writes has the time at which it wrote it. Its step begins when it wakes or gets an input, and ends when all of its
  * threads wait. It may still owe a reply or a report then, since a thread can sleep. */
-#include "disk.h"
+#include "vtime/disk.h"
 #include "fabric_sim.h"
 
 #include <errno.h>
@@ -14,8 +14,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "guard.h"
-#include "proc_tree.h"
+#include "process/guard.h"
+#include "process/proc_tree.h"
 #include "server_node.h"
 
 /* What it writes to a socket leaves when its turn is over: so that is short. */

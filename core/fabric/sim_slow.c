@@ -11,7 +11,7 @@
 
 #include <stdlib.h>
 
-#include "folder_changes.h"
+#include "process/folder_changes.h"
 
 /* A node in virtual time whose threads never all wait is charged after this time. A simulated disk makes saves slow. */
 enum { RUNNING_MAX_NS = 1000000, RUNNING_WITH_DISKS_MAX_NS = 10000000 };

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "message_fault.h"
+#include "trace/message_fault.h"
 #include "move_texts.h"
 
 struct single_rule {

@@ -2,8 +2,8 @@
 
 #include <poll.h>
 
+#include "process/proc_tree.h"
 #include "fabric_sim.h"
-#include "proc_tree.h"
 
 enum { QUIET_MS = 3, SAMPLES_NEEDED = 2 };
 

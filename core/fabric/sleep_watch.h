@@ -5,7 +5,7 @@
 #ifndef DLAB_SLEEP_WATCH_H
 #define DLAB_SLEEP_WATCH_H
 
-#include "child.h"
+#include "process/child.h"
 #include "fabric.h"
 
 struct sleeping_handler {

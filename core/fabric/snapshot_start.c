@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "fork_server.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "process/fast_start/fork_server.h"
+#include "sandbox/box.h"
 
 struct copy_order {
 	struct snapshot_servers *servers;

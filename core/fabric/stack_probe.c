@@ -6,7 +6,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 enum { DUMP_WAIT_MS = 3000, DUMP_BYTES = 64 << 10 };
 

@@ -7,7 +7,7 @@
 #ifndef DLAB_STACK_PROBE_H
 #define DLAB_STACK_PROBE_H
 
-#include "child.h"
+#include "process/child.h"
 #include "route.h"
 
 /* The `arg` of a LOG event. Its text is the body of a "stack" message, or what a hung node wrote when interrupted. */

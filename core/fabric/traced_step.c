@@ -2,8 +2,8 @@
 
 #include <sys/ioctl.h>
 
+#include "process/step_tracing.h"
 #include "fabric_sim.h"
-#include "step_tracing.h"
 
 /* A step that prints more than this is not traced to its end. */
 enum { OUTPUT_MAX = 1 << 20 };

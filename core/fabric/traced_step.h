@@ -2,9 +2,9 @@
 #ifndef DLAB_TRACED_STEP_H
 #define DLAB_TRACED_STEP_H
 
-#include "child.h"
-#include "step_tracing.h"
-#include "user_ids.h"
+#include "base/user_ids.h"
+#include "process/child.h"
+#include "process/step_tracing.h"
 
 struct write_countdown {
 	struct write_counter *counter; /* owned */

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "../sdk/c/dlab_hmac.h" /* the signatures are those that nodes make */
+#include "sdk/c/dlab_hmac.h" /* the signatures are those that nodes make */
 
 /* --- who --- */
 

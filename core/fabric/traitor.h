@@ -7,9 +7,9 @@
 #ifndef DLAB_TRAITOR_H
 #define DLAB_TRAITOR_H
 
-#include "arena.h"
-#include "lie.h"
-#include "proto.h"
+#include "base/arena.h"
+#include "trace/lie.h"
+#include "trace/proto.h"
 
 enum { TRAITOR_SAYS_MAX = 8, SIGNATURE_DIGITS = 32 };
 

@@ -1,6 +1,6 @@
 #include "libcurl.h"
 
-#include "install_advice.h"
+#include "base/install_advice.h"
 
 struct libcurl libcurl;
 

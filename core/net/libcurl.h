@@ -5,7 +5,7 @@
 #define CURL_DISABLE_TYPECHECK /* its macros cannot follow `libcurl.` */
 #include <curl/curl.h>
 
-#include "base.h"
+#include "base/base.h"
 #include "shared_library.h"
 
 #define CURL_FUNCTIONS(X) \

@@ -1,6 +1,6 @@
 #include "libmicrohttpd.h"
 
-#include "install_advice.h"
+#include "base/install_advice.h"
 
 struct libmicrohttpd mhd;
 

@@ -4,7 +4,7 @@
 
 #include <microhttpd.h>
 
-#include "base.h"
+#include "base/base.h"
 #include "shared_library.h"
 
 #define MICROHTTPD_FUNCTIONS(X) \

@@ -20,7 +20,7 @@
 
 #include <netinet/in.h>
 
-#include "base.h"
+#include "base/base.h"
 
 enum {
 	NET_BUFFER = 64 << 10,    /* SO_SNDBUF of both ends of a pair, which the kernel doubles */

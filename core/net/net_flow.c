@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "pass.h"
+#include "base/pass.h"
 
 enum { WINDOW = 2 * NET_BUFFER, AT_ONCE = MSG_DONTWAIT | MSG_NOSIGNAL };
 static const int64_t TIME_WAIT_NS = 60 * NS_PER_S;

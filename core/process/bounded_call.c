@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "subprocess.h"
+#include "base/subprocess.h"
 
 enum { CHECK_MS = 100 };
 

@@ -5,7 +5,7 @@
 #include <stdatomic.h>
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 
 struct bounded_call {
 	void (*function)(void *ctx, struct buf *answer);

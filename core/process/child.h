@@ -9,7 +9,7 @@
 
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 #include "proc_tree.h"
 
 struct child;

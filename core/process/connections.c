@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "install_advice.h"
-#include "kernel_abi.h"
+#include "base/install_advice.h"
+#include "vtime/kernel_abi.h"
 #include "proc_tree.h"
 
 typedef void visit_socket(int fd, bool *ports);

@@ -4,7 +4,7 @@
 
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 
 /* Each process counts with its descendants. Both use the loopback, so a port identifies its owner. Fails if this
  * process may not copy their descriptors. */

@@ -8,7 +8,7 @@
 #ifndef DLAB_FOLDER_CHANGES_H
 #define DLAB_FOLDER_CHANGES_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct folder_changes;
 

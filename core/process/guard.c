@@ -20,8 +20,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "libc_compat.h"
+#include "base/files.h"
+#include "base/libc_compat.h"
 
 enum {
 	SWEEP_LIMIT_MS = 2000,

@@ -16,7 +16,7 @@
 
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 
 #define GUARD_VARIABLE "DLAB_SESSION" /* a node's environment holds GUARD_VARIABLE=<marker> */
 

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "files.h"
-#include "proto.h"
+#include "base/files.h"
+#include "trace/proto.h"
 
 enum hoard hoard_find(const struct proc_sum *sum, const char *folder)
 {

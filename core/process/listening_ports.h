@@ -6,7 +6,7 @@
 #include <netinet/in.h>
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 
 enum { LISTENING_PORTS_MAX = 16 };
 

@@ -9,8 +9,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "base.h"
-#include "compare.h"
+#include "base/base.h"
+#include "base/compare.h"
 
 #define UNLIMITED INT64_MAX
 enum { LINE_BYTES = 512, KB_PER_MB = 1024, BYTES_PER_MB = 1 << 20 };

@@ -2,7 +2,7 @@
 
 #include <sys/statvfs.h>
 
-#include "files.h"
+#include "base/files.h"
 
 bool preload_library_put(const char *path, struct slice library)
 {

@@ -2,7 +2,7 @@
 #ifndef DLAB_PRELOAD_LIBRARY_H
 #define DLAB_PRELOAD_LIBRARY_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Writes the file, unless it exists. False if that fails or if the file system allows no programs. */
 bool preload_library_put(const char *path, struct slice library);

@@ -7,7 +7,7 @@
 #ifndef DLAB_PROFILE_H
 #define DLAB_PROFILE_H
 
-#include "json.h"
+#include "base/json.h"
 
 enum profile_part { PROFILE_OFF, PROFILE_STEPS, PROFILE_STARTS, PROFILE_CHECKERS, PROFILE_PARTS };
 

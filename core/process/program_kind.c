@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 enum { SEARCHED_BYTES = 32 << 20, CHUNK_BYTES = 64 << 10, LONGEST_MARK = 32 };
 

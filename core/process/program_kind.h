@@ -2,7 +2,7 @@
 #ifndef DLAB_PROGRAM_KIND_H
 #define DLAB_PROGRAM_KIND_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* C stands for any native program that is not Go or Rust. A Rust program needs the seeded hash keys of
  * core/preload/hash_keys.c. */

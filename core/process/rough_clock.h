@@ -3,7 +3,7 @@
 #ifndef DLAB_ROUGH_CLOCK_H
 #define DLAB_ROUGH_CLOCK_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { ROUGH_CLOCK_ENTRIES = 3 };
 

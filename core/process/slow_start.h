@@ -7,7 +7,7 @@
 
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 #include "proc_tree.h"
 
 enum { SLOW_START_EXTRA_S = 40 };

@@ -5,7 +5,7 @@
 #ifndef DLAB_STATUS_LINE_H
 #define DLAB_STATUS_LINE_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Stdout is a terminal of this width. Without `clock` nothing is drawn, except after Ctrl-C. */
 void status_line_begin(int width, bool clock);

@@ -4,8 +4,8 @@
 
 #include <sys/types.h>
 
-#include "base.h"
-#include "user_ids.h"
+#include "base/base.h"
+#include "base/user_ids.h"
 
 /* --- call_stepper.c: stops a running program before and after each of its system calls, with ptrace.
  *

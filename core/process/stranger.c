@@ -8,10 +8,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/subprocess.h"
+#include "base/workspace.h"
+#include "trace/lanes.h"
 #include "hoard.h"
-#include "lanes.h"
-#include "subprocess.h"
-#include "workspace.h"
 
 enum {
 	FIRST_USER = 1 << 24,    /* above those that systems give to people and services */

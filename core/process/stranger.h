@@ -9,8 +9,8 @@
 
 #include <sys/types.h>
 
-#include "base.h"
-#include "user_ids.h"
+#include "base/base.h"
+#include "base/user_ids.h"
 
 /* 0 when nodes that start in `folder` can be strangers; else -1, and an error that says what to do. */
 int stranger_check(const char *folder, struct err *);

@@ -5,7 +5,7 @@
 #ifndef DLAB_SUSPENSION_H
 #define DLAB_SUSPENSION_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* How often work is repeated because of a suspension. */
 enum { SUSPENSION_REPEATS_MAX = 2 };

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { FILES_MOST = 64, BYTES_MOST = 1 << 20 };
 

@@ -12,7 +12,7 @@
 #ifndef DLAB_WRITES_H
 #define DLAB_WRITES_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct writes;
 

@@ -4,17 +4,17 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "assignments.h"
-#include "box.h"
-#include "encoding.h"
-#include "files.h"
-#include "grade_html.h"
-#include "identity.h"
-#include "output_folder.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "base/text.h"
+#include "base/write_confinement.h"
+#include "grade/intake/output_folder.h"
+#include "grade/intake/people/identity.h"
+#include "grade/publish/grade_html.h"
+#include "grade/score/assignments.h"
+#include "judge/play/scenario_test.h"
+#include "sandbox/box.h"
 #include "quiz.h"
-#include "scenario_test.h"
-#include "text.h"
-#include "write_confinement.h"
 
 enum { CODE_ROWS = 40, SHEET_BYTES_MAX = 1 << 22 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_INTERVIEW_H
 #define DLAB_INTERVIEW_H
 
-#include "grader.h"
+#include "grade/score/grader.h"
 
 /* Gives each submission a sheet, and records which files its sections are about, so that the class page can link to it
  * before the search. */

@@ -1,7 +1,7 @@
 #include "line_change.h"
 
-#include "compare.h"
-#include "run_command.h"
+#include "base/compare.h"
+#include "scenario/run_command.h"
 
 /* Weakening a condition tends to break safety, and strengthening it tends to break only progress. */
 enum { RANK_GUARD = 60, RANK_WEAKER = 55, RANK_STORAGE = 50, RANK_STATEMENT = 25, RANK_STRONGER = 15 };

@@ -8,15 +8,15 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "changes.h"
-#include "compare.h"
-#include "file_list.h"
-#include "files.h"
-#include "scratch.h"
-#include "stranger.h"
-#include "subprocess.h"
-#include "write_confinement.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/scratch.h"
+#include "base/subprocess.h"
+#include "base/write_confinement.h"
+#include "learner/study/changes.h"
+#include "process/stranger.h"
+#include "sandbox/box.h"
 
 /* Code that a link brings into the workspace is copied here, under its absolute path. */
 #define LINKED_FOLDER "/.linked"

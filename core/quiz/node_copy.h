@@ -2,8 +2,8 @@
 #ifndef DLAB_NODE_COPY_H
 #define DLAB_NODE_COPY_H
 
-#include "jobs.h"
-#include "locked_folder.h"
+#include "base/locked_folder.h"
+#include "runner/jobs.h"
 #include "quiz.h"
 
 struct node_copy {

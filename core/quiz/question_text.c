@@ -1,6 +1,6 @@
 #include "quiz.h"
 
-#include "text.h"
+#include "base/text.h"
 
 enum { LINE_COLUMNS = 400, TAB_COLUMNS = 4 };
 

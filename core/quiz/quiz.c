@@ -5,14 +5,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "catalogue.h"
-#include "changes.h"
-#include "file_list.h"
-#include "files.h"
-#include "out_of_memory.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/out_of_memory.h"
+#include "base/subprocess.h"
+#include "base/write_confinement.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/study/changes.h"
 #include "search.h"
-#include "subprocess.h"
-#include "write_confinement.h"
 
 enum { MEMORY_BYTES_MAX = 4 << 20 };
 

@@ -8,9 +8,9 @@
 
 #include <signal.h>
 
-#include "arena.h"
-#include "lab.h"
-#include "workspace.h"
+#include "base/arena.h"
+#include "base/workspace.h"
+#include "judge/lab/lab.h"
 
 /* The folder in which a question's puzzle stores its runs, so that they are not taken for the learner's. */
 #define QUIZ_RUNS_VARIABLE "DLAB_QUIZ_RUNS"

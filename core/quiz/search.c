@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "course_view.h"
-#include "shrink.h"
+#include "base/compare.h"
+#include "course/course_view.h"
+#include "runner/reruns/shrink.h"
 
 enum { STORM_SEEDS = 8, TURN_COST = 2000, HANG_COST = 10000, OTHER_FAILURES_MAX = 2, SPARE_EVENTS = 10000 };
 /* A change needs RANK_MIN to be tried at all, and loses its turns when it has sunk to RANK_LAST. */

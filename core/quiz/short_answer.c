@@ -1,14 +1,14 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "attack.h"
-#include "call_origin.h"
-#include "ddmin.h"
-#include "node_settings.h"
-#include "run_command.h"
-#include "scenario_test.h"
+#include "base/text.h"
+#include "judge/check/ddmin.h"
+#include "judge/play/scenario_test.h"
+#include "scenario/node_settings.h"
+#include "scenario/run_command.h"
+#include "session/attack.h"
+#include "trace/call_origin.h"
 #include "search.h"
-#include "text.h"
 
 enum { STEPS_MAX = 10, WINDOW_MAX = 108, ANSWER_COST = 6000, PAUSE_MS = 1000, COMMAND_MAX = 200, EVENTS_MAX = 50000 };
 

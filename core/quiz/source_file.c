@@ -3,11 +3,11 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "changes.h"
-#include "compare.h"
-#include "file_list.h"
-#include "files.h"
-#include "run_command.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "learner/study/changes.h"
+#include "scenario/run_command.h"
 
 enum { SOURCE_BYTES_MAX = 256 << 10, WORD_MAX = 32 };
 

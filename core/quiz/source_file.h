@@ -2,9 +2,9 @@
 #ifndef DLAB_SOURCE_FILE_H
 #define DLAB_SOURCE_FILE_H
 
-#include "arena.h"
-#include "lab.h"
-#include "workspace.h"
+#include "base/arena.h"
+#include "base/workspace.h"
+#include "judge/lab/lab.h"
 
 enum syntax_id { SYNTAX_PYTHON, SYNTAX_C, SYNTAX_GO, SYNTAX_JAVASCRIPT, SYNTAX_JAVA, SYNTAX_RUST, SYNTAXES };
 

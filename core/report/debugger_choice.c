@@ -5,13 +5,13 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "compare.h"
-#include "file_list.h"
-#include "files.h"
-#include "fork_server.h"
-#include "node_steps.h"
-#include "program_kind.h"
-#include "runfile.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "export/runfile.h"
+#include "process/fast_start/fork_server.h"
+#include "process/program_kind.h"
+#include "trace/node_steps.h"
 
 enum { PROGRAM_BYTES_MAX = 512 << 20 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_DEBUGGER_CHOICE_H
 #define DLAB_DEBUGGER_CHOICE_H
 
-#include "store.h"
+#include "trace/store/store.h"
 
 enum debugger { DEBUGGER_PDB, DEBUGGER_GDB, DEBUGGER_DELVE, DEBUGGER_JDB, DEBUGGER_INSPECTOR, DEBUGGER_NONE };
 

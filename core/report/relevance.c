@@ -4,13 +4,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "advice.h"
-#include "body_text.h"
-#include "catalogue.h"
-#include "explanation.h"
-#include "files.h"
-#include "late_replies.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "judge/play/diagnosis/late_replies.h"
+#include "learner/catalogue/catalogue.h"
+#include "verdict/advice.h"
+#include "verdict/body_text.h"
+#include "verdict/explanation.h"
 
 enum { LESSON_MAX = 1 << 20 };
 

@@ -1,21 +1,21 @@
 #include "report.h"
 
-#include "course_text.h"
-#include "course_view.h"
-#include "phase_log.h"
-#include "status_line.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
+#include "process/status_line.h"
+#include "trace/phase_log.h"
 
 #include <math.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "export.h"
-#include "no_verdict.h"
-#include "node_start.h"
-#include "out_of_memory.h"
-#include "server_lab.h"
-#include "text.h"
-#include "time_units.h"
+#include "base/out_of_memory.h"
+#include "base/text.h"
+#include "export/export.h"
+#include "fabric/node_start.h"
+#include "judge/folder/server_lab.h"
+#include "judge/lab/no_verdict.h"
+#include "learner/catalogue/catalogue.h"
+#include "vtime/time_units.h"
 
 enum {
 	BLOCK_INDENT = 6, BAR_WIDTH = 20, TITLE_WIDTH = 44, TITLE_LEAST = 20,

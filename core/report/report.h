@@ -2,8 +2,8 @@
 #ifndef DLAB_REPORT_H
 #define DLAB_REPORT_H
 
-#include "needed_faults.h"
-#include "style.h"
+#include "base/style.h"
+#include "runner/reruns/needed_faults.h"
 
 /* All runs of one test. */
 struct test_report {

@@ -5,19 +5,19 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "advice.h"
+#include "base/files.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "fabric/server_node.h"
+#include "learner/lessons/lesson_rules.h"
+#include "runner/reruns/reruns.h"
+#include "trace/phase_log.h"
+#include "trace/store/store_meta.h"
+#include "verdict/advice.h"
+#include "verdict/explanation.h"
+#include "verdict/verdict_text.h"
 #include "debugger_choice.h"
-#include "explanation.h"
-#include "files.h"
-#include "lesson_rules.h"
-#include "phase_log.h"
 #include "report.h"
-#include "reruns.h"
-#include "server_node.h"
-#include "store_meta.h"
-#include "text.h"
-#include "verdict_text.h"
-#include "workspace.h"
 
 enum { FAULT_SEARCHES_MAX = 3, SHRINK_ITEMS_MIN = 10 };
 

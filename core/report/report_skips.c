@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 
-#include "mit_words.h"
-#include "phase_log.h"
-#include "text.h"
+#include "base/text.h"
+#include "trace/phase_log.h"
+#include "verdict/mit_words.h"
 
 enum { NAMED_TESTS_MAX = 3 }; /* more are only counted, and the command then runs the whole lab */
 

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "canon.h"
-#include "compare.h"
-#include "json.h"
-#include "store_meta.h"
+#include "base/compare.h"
+#include "base/json.h"
+#include "trace/canon.h"
+#include "trace/store/store_meta.h"
 
 enum { CONTEXT = 10, WORD_MOST = 20, HEAD_MOST = 24 }; /* bytes; two excerpts fit a verdict of 80 columns */
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_DETERMINISM_H
 #define DLAB_DETERMINISM_H
 
-#include "run.h"
+#include "judge/play/run.h"
 
 /* Where two runs, as lines, differ first. */
 struct difference {

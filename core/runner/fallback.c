@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
+#include "vtime/vtime.h"
 #include "jobs.h"
-#include "vtime.h"
 
 struct probe {
 	struct run_spec spec;

@@ -2,7 +2,7 @@
 #ifndef DLAB_FALLBACK_H
 #define DLAB_FALLBACK_H
 
-#include "run.h"
+#include "judge/play/run.h"
 
 /* True if the run is on sim, its node needs virtual time, and that is unavailable; `why` then has the reason.
  * On a machine without virtual time, this starts the cluster once to see whether the node sends "done". */

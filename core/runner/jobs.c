@@ -9,19 +9,19 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "child.h"
+#include "base/subprocess.h"
+#include "base/write_confinement.h"
+#include "docker/docker_pods.h"
+#include "fabric/launcher.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/lab/measure_names.h"
+#include "process/child.h"
+#include "process/guard.h"
+#include "runner/reruns/reruns.h"
+#include "sandbox/box.h"
+#include "trace/phase_log.h"
+#include "vtime/early_warning.h"
 #include "determinism.h"
-#include "docker_pods.h"
-#include "early_warning.h"
-#include "guard.h"
-#include "lab_folder.h"
-#include "launcher.h"
-#include "measure_names.h"
-#include "phase_log.h"
-#include "reruns.h"
-#include "subprocess.h"
-#include "write_confinement.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
 

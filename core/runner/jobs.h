@@ -5,8 +5,8 @@
 #ifndef DLAB_JOBS_H
 #define DLAB_JOBS_H
 
-#include "json.h"
-#include "run.h"
+#include "base/json.h"
+#include "judge/play/run.h"
 
 struct job {
 	struct run_spec spec;  /* marker, guard and core are set by jobs_run */

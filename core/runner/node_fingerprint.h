@@ -5,7 +5,7 @@
 #ifndef DLAB_NODE_FINGERPRINT_H
 #define DLAB_NODE_FINGERPRINT_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* argv[0] is an absolute path. */
 uint64_t node_fingerprint(char *const *argv, const char *cwd);

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "reference.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "learner/workspace/reference.h"
 
 enum { TRIAL_SEEDS = 3 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_TEST_EVENTS_H
 #define DLAB_TEST_EVENTS_H
 
-#include "base.h"
+#include "base/base.h"
 
 #define TEST_EVENTS_VARIABLE "DLAB_TEST_EVENTS_FD"
 

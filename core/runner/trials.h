@@ -2,8 +2,8 @@
 #ifndef DLAB_TRIALS_H
 #define DLAB_TRIALS_H
 
+#include "learner/catalogue/scenario_set.h"
 #include "jobs.h"
-#include "scenario_set.h"
 
 /* --- lab_trial.c: runs one node on a range of seeds of one test, for `dlab check-lab` --- */
 struct lab_trial {

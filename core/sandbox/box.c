@@ -13,16 +13,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/files.h"
+#include "base/install_advice.h"
+#include "base/workspace.h"
+#include "process/fast_start/fork_server.h"
+#include "process/guard.h"
+#include "process/hoard.h"
+#include "process/machine_resources.h"
+#include "trace/lanes.h"
 #include "box_keeper.h"
 #include "box_toolchains.h"
-#include "files.h"
-#include "fork_server.h"
-#include "guard.h"
-#include "hoard.h"
-#include "install_advice.h"
-#include "lanes.h"
-#include "machine_resources.h"
-#include "workspace.h"
 
 extern char **environ;
 

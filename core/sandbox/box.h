@@ -13,7 +13,7 @@
 #ifndef DLAB_BOX_H
 #define DLAB_BOX_H
 
-#include "child.h"
+#include "process/child.h"
 
 struct guard;
 struct snapshot_server;

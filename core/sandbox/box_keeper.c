@@ -15,8 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "libc_compat.h"
-#include "vtime.h"
+#include "base/libc_compat.h"
+#include "vtime/vtime.h"
 
 #define KEEPER_NAME "lab-box"
 enum { FD_DOOR = STDIN_FILENO, FD_HARNESS = STDERR_FILENO + 1, FD_SWEEP, STACK = 256 << 10,

@@ -7,7 +7,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "hoard.h"
+#include "process/hoard.h"
 
 enum {
 	OWN_PROCESSES = 16, /* the keeper, its two helpers and the fork servers */

@@ -24,11 +24,11 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/files.h"
+#include "base/workspace.h"
+#include "process/fast_start/runtime_pool.h"
+#include "process/rough_clock.h"
 #include "box_toolchains.h"
-#include "files.h"
-#include "rough_clock.h"
-#include "runtime_pool.h"
-#include "workspace.h"
 
 #define OLD "/old"
 

@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/subprocess.h"
+#include "base/workspace.h"
 #include "box.h"
-#include "compare.h"
-#include "files.h"
-#include "subprocess.h"
-#include "workspace.h"
 
 enum { LINK_DEPTH_MAX = 40 /* as in the kernel */, CONFIG_BYTES = 1 << 16 };
 

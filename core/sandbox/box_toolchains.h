@@ -7,7 +7,7 @@
 #ifndef DLAB_BOX_TOOLCHAINS_H
 #define DLAB_BOX_TOOLCHAINS_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { TOOLCHAIN_PATHS_MAX = 64 };
 

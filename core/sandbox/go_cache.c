@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/workspace.h"
 
 enum { LAST_PRECOMPILED_MINOR = 19 };
 

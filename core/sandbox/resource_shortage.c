@@ -1,8 +1,8 @@
 #include "resource_shortage.h"
 
-#include "hoard.h"
-#include "machine_resources.h"
-#include "proto.h"
+#include "process/hoard.h"
+#include "process/machine_resources.h"
+#include "trace/proto.h"
 
 enum resource_kind { PROCESS_IDS, MEMORY, DISK, RESOURCES };
 

@@ -7,7 +7,7 @@
 #ifndef DLAB_RESOURCE_SHORTAGE_H
 #define DLAB_RESOURCE_SHORTAGE_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* The start of a submission's problem if the grading machine is at fault. */
 #define MACHINE_ERROR "dlab failed: "

@@ -2,8 +2,8 @@
 
 #include <limits.h>
 
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
 
 enum { TAB_COLUMNS = 4 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_CODE_LISTING_H
 #define DLAB_CODE_LISTING_H
 
-#include "arena.h"
+#include "base/arena.h"
 
 /* The first character of a line in a scenario file. */
 enum code_mark { CODE_CONTEXT = '|', CODE_REMOVED = '-', CODE_ADDED = '+', CODE_FLAWED = '>' };

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "files.h"
+#include "base/files.h"
 
 char *demo_node_path(const char *path)
 {

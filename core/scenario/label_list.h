@@ -7,7 +7,7 @@
 #ifndef DLAB_LABEL_LIST_H
 #define DLAB_LABEL_LIST_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Checked lists, all borrowed. NULL and "" are empty. Without `messages`, the views are the ordinary ones. */
 struct label_lists {

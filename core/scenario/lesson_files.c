@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "workspace.h"
+#include "base/workspace.h"
 
 int lesson_files_find(glob_t *files, const char *lab, const char *file, struct err *e)
 {

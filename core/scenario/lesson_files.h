@@ -4,7 +4,7 @@
 
 #include <glob.h>
 
-#include "base.h"
+#include "base/base.h"
 
 /* `lab` and `file` are glob patterns. No match is not an error. After success, the caller calls globfree. */
 int lesson_files_find(glob_t *, const char *lab, const char *file, struct err *);

@@ -1,7 +1,7 @@
 #include "node_names.h"
 
-#include "file_list.h"
-#include "json.h"
+#include "base/file_list.h"
+#include "base/json.h"
 
 static json_t *declared; /* by lab */
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_NODE_NAMES_H
 #define DLAB_NODE_NAMES_H
 
-#include "lanes.h"
+#include "trace/lanes.h"
 
 /* Copies both strings. `names` may be NULL. */
 void node_names_declare(const char *lab, const char *names);

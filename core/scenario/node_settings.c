@@ -3,9 +3,9 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "body_text.h"
-#include "canon.h"
-#include "proto.h"
+#include "trace/canon.h"
+#include "trace/proto.h"
+#include "verdict/body_text.h"
 #include "run_command.h"
 #include "scenario_syntax.h"
 

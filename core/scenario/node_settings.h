@@ -4,7 +4,7 @@
 #ifndef DLAB_NODE_SETTINGS_H
 #define DLAB_NODE_SETTINGS_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* Adds the pairs to a JSON object. A value is on, off, JSON, or a word. */
 int node_settings_parse(json_t *config, struct slice text, struct err *);

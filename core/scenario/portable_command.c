@@ -3,8 +3,8 @@
 #include <libgen.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "workspace.h"
+#include "base/compare.h"
+#include "base/workspace.h"
 
 /* The rest of a path that lies inside the folder; or NULL. */
 static const char *inside(const char *folder, const char *path)

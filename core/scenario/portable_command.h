@@ -2,7 +2,7 @@
 #ifndef DLAB_PORTABLE_COMMAND_H
 #define DLAB_PORTABLE_COMMAND_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Appends `node:` for a Python node that comes with dlab, and otherwise `command:` and perhaps `folder:`.
  * `argv` is resolved, and starts in the absolute folder `cwd`. `path` is that of the scenario. */

@@ -1,6 +1,6 @@
 #include "roles.h"
 
-#include "json.h"
+#include "base/json.h"
 
 struct roles roles_before_run(const struct lanes *l, const char *lab)
 {

@@ -2,8 +2,8 @@
 #ifndef DLAB_ROLES_H
 #define DLAB_ROLES_H
 
-#include "lab_terms.h"
-#include "moment.h"
+#include "trace/lab_terms.h"
+#include "trace/moment.h"
 
 /* All pointers are borrowed. */
 struct roles {

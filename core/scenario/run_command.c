@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "call_origin.h"
-#include "event.h"
+#include "trace/call_origin.h"
+#include "trace/event.h"
 
 struct slice line_trim(struct slice s)
 {

@@ -2,8 +2,8 @@
 #ifndef DLAB_RUN_COMMAND_H
 #define DLAB_RUN_COMMAND_H
 
+#include "base/json.h"
 #include "fault_command.h"
-#include "json.h"
 
 /* A line that changes a run is recorded in its trace as a note with this prefix. */
 #define RUN_COMMAND_MARK "> "

@@ -4,13 +4,13 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/text.h"
+#include "base/workspace.h"
 #include "node_names.h"
 #include "run_command.h"
 #include "scenario_parts.h"
 #include "scenario_syntax.h"
 #include "scenario_variables.h"
-#include "text.h"
-#include "workspace.h"
 
 enum { TIMEOUT_MS = 30000, COMMAND_MAX = 1 << 16 };
 

@@ -5,10 +5,10 @@
 #ifndef DLAB_SCENARIO_H
 #define DLAB_SCENARIO_H
 
-#include "arena.h"
+#include "base/arena.h"
+#include "trace/lanes.h"
 #include "code_listing.h"
 #include "label_list.h"
-#include "lanes.h"
 
 #define SCENARIO_EXTENSION ".scenario"
 

@@ -2,7 +2,7 @@
 
 #include <strings.h>
 
-#include "finding_data.h"
+#include "trace/finding_data.h"
 #include "run_command.h"
 
 enum { MARK_TEXT_MAX = 100 };

@@ -2,14 +2,14 @@
 
 #include <stdlib.h>
 
-#include "file_format.h"
-#include "files.h"
+#include "base/file_format.h"
+#include "base/files.h"
+#include "base/text.h"
+#include "trace/store/store_meta.h"
 #include "node_settings.h"
 #include "portable_command.h"
 #include "run_command.h"
 #include "scenario_syntax.h"
-#include "store_meta.h"
-#include "text.h"
 
 enum { CAPTION_COLUMNS = 70 };
 

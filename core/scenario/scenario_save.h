@@ -2,9 +2,9 @@
 #ifndef DLAB_SCENARIO_SAVE_H
 #define DLAB_SCENARIO_SAVE_H
 
-#include "demo_script.h"
-#include "event.h"
-#include "lanes.h"
+#include "trace/demo_script.h"
+#include "trace/event.h"
+#include "trace/lanes.h"
 
 /* A request after which the run took no command until the reply or the timeout. */
 struct request_wait {

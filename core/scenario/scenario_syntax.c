@@ -2,9 +2,9 @@
 
 #include <ctype.h>
 
+#include "base/text.h"
+#include "vtime/time_units.h"
 #include "run_command.h"
-#include "text.h"
-#include "time_units.h"
 
 enum { NO_BREAK_SPACE = 0xa0, BYTE_ORDER_MARK = 0xfeff, DOS_END_OF_FILE = 0x1a, REPLIES_MAX = 1000000 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_SCENARIO_VARIABLES_H
 #define DLAB_SCENARIO_VARIABLES_H
 
-#include "lanes.h"
+#include "trace/lanes.h"
 
 struct variables {
 	lane_set nodes['Z' - 'A' + 1]; /* 0: unbound */

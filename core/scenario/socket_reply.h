@@ -2,7 +2,7 @@
 #ifndef DLAB_SOCKET_REPLY_H
 #define DLAB_SOCKET_REPLY_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* An event shows only the start of a long reply. One with this prefix follows it. */
 #define SOCKET_WHOLE_REPLY "the whole reply: "

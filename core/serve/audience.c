@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "verdict/live_report.h"
 #include "gateway.h"
-#include "live_report.h"
 #include "share_link.h"
 
 enum { CLOCK_STOPPED_MS = 800 }; /* longer than a frame of a busy dashboard */

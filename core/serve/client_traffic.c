@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "monitor.h"
-#include "packet_message.h"
+#include "judge/play/live/monitor.h"
+#include "trace/packet_message.h"
 
 enum { CLIENT_MESSAGES_PER_S = 200, SAMPLE_NOTICE_GAP_S = 5, FIRST_ERROR_STATUS = 400 };
 

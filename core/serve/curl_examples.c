@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
+#include "judge/play/live/request_examples.h"
 #include "audience.h"
-#include "request_examples.h"
 
 /* It needs no quoting, and a form does not change its type. */
 static bool fits_form(const json_t *value)

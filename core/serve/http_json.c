@@ -1,7 +1,7 @@
 #include "gateway.h"
 
-#include "field.h"
-#include "text.h"
+#include "base/text.h"
+#include "trace/field.h"
 
 void http_respond_json(struct http_request *r, int status, struct slice json, const char *const *headers)
 {

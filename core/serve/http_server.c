@@ -8,7 +8,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "libmicrohttpd.h"
+#include "net/libmicrohttpd.h"
 
 enum {
 	DISCARDED_BYTES = 1 << 30, /* of a body that is too large: many clients read the refusal only after sending it */

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "request_examples.h"
+#include "judge/play/live/request_examples.h"
 
 enum {
 	FEED_EVERY_MS = 1000,

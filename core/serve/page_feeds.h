@@ -3,8 +3,8 @@
 #ifndef DLAB_PAGE_FEEDS_H
 #define DLAB_PAGE_FEEDS_H
 
+#include "judge/lab/lab_page.h"
 #include "cluster_client.h"
-#include "lab_page.h"
 
 enum { FEEDS_PENDING_MAX = 40 };
 

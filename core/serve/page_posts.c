@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "canon.h"
+#include "base/compare.h"
+#include "trace/canon.h"
 
 struct post {
 	uint64_t call_seq, ack_seq; /* 0: not acknowledged */

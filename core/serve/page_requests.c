@@ -1,8 +1,8 @@
 #include "page_feeds.h"
 
+#include "judge/lab/calls.h"
+#include "judge/play/live/request_examples.h"
 #include "audience.h"
-#include "calls.h"
-#include "request_examples.h"
 
 static json_t *form_fields(const struct served_requests *s, const struct call *call, const json_t *example)
 {

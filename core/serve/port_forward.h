@@ -5,9 +5,9 @@
 #ifndef DLAB_PORT_FORWARD_H
 #define DLAB_PORT_FORWARD_H
 
-#include "compose_project.h"
-#include "packet_record.h"
-#include "play.h"
+#include "docker/compose_project.h"
+#include "judge/play/play.h"
+#include "trace/decode/packet_record.h"
 
 struct port_forward;
 

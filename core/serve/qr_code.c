@@ -2,7 +2,7 @@
 
 #include <qrencode.h>
 
-#include "shared_library.h"
+#include "net/shared_library.h"
 
 #define QRENCODE_FUNCTIONS(X) X(QRcode_encodeString8bit) X(QRcode_free)
 

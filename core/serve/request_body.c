@@ -3,9 +3,9 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "calls.h"
-#include "libmicrohttpd.h"
-#include "request_examples.h"
+#include "judge/lab/calls.h"
+#include "judge/play/live/request_examples.h"
+#include "net/libmicrohttpd.h"
 
 enum { REQUEST_DEPTH_MAX = JSON_DEPTH_MAX / 4 }; /* a node may wrap the request in messages of its own */
 

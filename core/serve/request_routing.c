@@ -1,8 +1,8 @@
 #include "cluster_client.h"
 
-#include "call_target.h"
-#include "field.h"
-#include "request_examples.h"
+#include "judge/lab/call_target.h"
+#include "judge/play/live/request_examples.h"
+#include "trace/field.h"
 
 /* If the request's fields select no node, any node that serves its example can say what is wrong. */
 static lane_set servers_of(const struct lanes *lanes, const json_t *example)

@@ -2,7 +2,7 @@
 #ifndef DLAB_SERVE_OPTIONS_H
 #define DLAB_SERVE_OPTIONS_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* A key in the run file of a watched run, with a JSON object: "url", "commands" (to try, until two requests have come),
  * "ports" (of socket servers), "waiting" (the number of pending requests) and "notice" (a lasting warning).

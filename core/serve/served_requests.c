@@ -1,10 +1,10 @@
 #include "served_requests.h"
 
-#include "call_defaults.h"
-#include "calls.h"
-#include "file_list.h"
-#include "request_examples.h"
-#include "rows.h"
+#include "base/file_list.h"
+#include "judge/lab/call_defaults.h"
+#include "judge/lab/calls.h"
+#include "judge/play/live/request_examples.h"
+#include "trace/rows.h"
 
 /* The latest of the examples before `end` that has the field; or NULL. */
 static json_t *value_in_earlier_example(json_t *examples, const json_t *end, const char *name)

@@ -2,7 +2,7 @@
 #ifndef DLAB_SERVED_REQUESTS_H
 #define DLAB_SERVED_REQUESTS_H
 
-#include "live_command.h"
+#include "judge/play/live/live_command.h"
 
 enum { UNDECLARED_TYPES_MAX = 200 }; /* the trace has room for a limited number of types */
 

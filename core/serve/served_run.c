@@ -6,16 +6,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "call_target.h"
-#include "calls.h"
-#include "file_list.h"
-#include "compare.h"
-#include "libmicrohttpd.h"
-#include "registry.h"
-#include "rows.h"
-#include "server_node.h"
+#include "judge/lab/call_target.h"
+#include "judge/lab/calls.h"
+#include "base/file_list.h"
+#include "base/compare.h"
+#include "net/libmicrohttpd.h"
+#include "judge/lab/registry.h"
+#include "trace/rows.h"
+#include "fabric/server_node.h"
 #include "share_link.h"
-#include "text.h"
+#include "base/text.h"
 
 enum {
 	IDLE_WAIT_MS = 20,

@@ -4,7 +4,7 @@
 #ifndef DLAB_SHARE_LINK_H
 #define DLAB_SHARE_LINK_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* --- share_token.c: the random token at the start of a shared run's paths, which every request needs.
  *

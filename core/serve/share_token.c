@@ -9,7 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 
 #define MEMORY_VARIABLE "DLAB_SHARE_MEMORY"
 

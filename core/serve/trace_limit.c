@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "full_trace.h"
-#include "monitor.h"
-#include "test_fork.h"
+#include "judge/play/live/full_trace.h"
+#include "judge/play/live/monitor.h"
+#include "judge/play/live/test_fork.h"
 
 static const char full_trace_notice[] =
 	"The trace is full. dlab keeps serving, but no longer records outside requests\n"

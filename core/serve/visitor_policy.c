@@ -1,10 +1,10 @@
 #include "audience.h"
 
-#include "call_target.h"
-#include "calls.h"
-#include "file_list.h"
-#include "request_examples.h"
-#include "text.h"
+#include "base/file_list.h"
+#include "base/text.h"
+#include "judge/lab/call_target.h"
+#include "judge/lab/calls.h"
+#include "judge/play/live/request_examples.h"
 
 enum { WORK_ITEMS_MAX = 20, WORK_MS_MAX = 5000 };
 

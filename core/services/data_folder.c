@@ -4,8 +4,8 @@
 #include <sqlite3.h>
 #include <stdlib.h>
 
-#include "files.h"
-#include "proto.h"
+#include "base/files.h"
+#include "trace/proto.h"
 
 #define DATA_FILE "dlab.sqlite"
 

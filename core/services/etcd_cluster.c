@@ -4,9 +4,9 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "child.h"
-#include "files.h"
-#include "install_advice.h"
+#include "base/files.h"
+#include "base/install_advice.h"
+#include "process/child.h"
 
 enum {
 	ROOM_MB = 400, /* each member preallocates two log files of 64 MB */

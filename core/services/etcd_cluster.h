@@ -5,8 +5,8 @@
 #ifndef DLAB_ETCD_CLUSTER_H
 #define DLAB_ETCD_CLUSTER_H
 
+#include "process/guard.h"
 #include "etcd_json.h"
-#include "guard.h"
 
 /* --- etcd_relay.c: a TCP relay on loopback that carries the traffic between etcd members, and can partition them.
  *

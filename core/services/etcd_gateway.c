@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "out_of_memory.h"
-#include "libcurl.h"
+#include "base/out_of_memory.h"
+#include "net/libcurl.h"
 
 enum { RESPONSE_LIMIT = 4 << 20 };
 

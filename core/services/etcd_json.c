@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base64.h"
+#include "base/base64.h"
 
 void etcd_refuse(struct etcd_reader *r, int code, const char *fmt, ...)
 {

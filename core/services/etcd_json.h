@@ -3,8 +3,8 @@
 #ifndef DLAB_ETCD_JSON_H
 #define DLAB_ETCD_JSON_H
 
-#include "arena.h"
-#include "json.h"
+#include "base/arena.h"
+#include "base/json.h"
 
 enum grpc_code {
 	GRPC_INVALID_ARGUMENT = 3, GRPC_NOT_FOUND = 5, GRPC_RESOURCE_EXHAUSTED = 8, GRPC_FAILED_PRECONDITION = 9,

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "base64.h"
+#include "base/base64.h"
 
 enum { MIN_TTL_S = 1, MAX_TXN_OPS = 128 };
 static const int64_t MAX_TTL_S = 9000000000;

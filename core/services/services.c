@@ -6,11 +6,11 @@
  * What a request does to the one value that it meets is the same for all (op_decide). */
 #include "services.h"
 
+#include "base/pages.h"
+#include "base/text_input.h"
+#include "trace/field.h"
+#include "trace/proto.h"
 #include "data_folder.h"
-#include "field.h"
-#include "pages.h"
-#include "proto.h"
-#include "text_input.h"
 
 #include <stdio.h>
 #include <stdlib.h>

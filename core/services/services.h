@@ -22,8 +22,8 @@
 #ifndef DLAB_SERVICES_H
 #define DLAB_SERVICES_H
 
-#include "base.h"
-#include "lanes.h"
+#include "base/base.h"
+#include "trace/lanes.h"
 
 struct services;
 

@@ -4,19 +4,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "bounded_call.h"
-#include "box.h"
-#include "jobs.h"
-#include "live_command.h"
+#include "base/workspace.h"
+#include "judge/lab/registry.h"
+#include "judge/play/live/live_command.h"
+#include "judge/play/live/monitor.h"
+#include "judge/play/live/saved_run.h"
+#include "judge/play/scenario_test.h"
+#include "process/bounded_call.h"
+#include "runner/jobs.h"
+#include "sandbox/box.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_syntax.h"
 #include "live_defaults.h"
-#include "monitor.h"
-#include "registry.h"
-#include "run_command.h"
-#include "saved_run.h"
-#include "scenario_syntax.h"
-#include "scenario_test.h"
 #include "typed_command.h"
-#include "workspace.h"
 
 enum { AFTERMATH_MS = 1000, RUN_LIMIT_S = 60, CALL_LIMIT_S = 2 * RUN_LIMIT_S, QUOTE_MAX = 300 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_ATTACK_H
 #define DLAB_ATTACK_H
 
-#include "scenario.h"
+#include "scenario/scenario.h"
 
 /* Borrowed. The program is looked up as a shell would, from the absolute folder `cwd`. */
 struct attack_node {

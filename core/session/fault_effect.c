@@ -1,10 +1,10 @@
 #include "fault_effect.h"
 
-#include "message_fault.h"
-#include "request_examples.h"
-#include "run_command.h"
+#include "fabric/traitor.h"
+#include "judge/play/live/request_examples.h"
+#include "scenario/run_command.h"
+#include "trace/message_fault.h"
 #include "session_state.h"
-#include "traitor.h"
 
 static bool has_timer(const struct run_state *s, const char *word, int node, struct err *why)
 {

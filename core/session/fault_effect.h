@@ -2,7 +2,7 @@
 #ifndef DLAB_FAULT_EFFECT_H
 #define DLAB_FAULT_EFFECT_H
 
-#include "run_state.h"
+#include "judge/play/live/run_state.h"
 
 /* For the faults of one command. If none has an effect, `why` gives the reason. In doubt, the result is true. */
 bool faults_have_effect(const struct run_state *, const struct fault *, int n, struct err *why);

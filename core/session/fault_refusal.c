@@ -1,8 +1,8 @@
 #include "fault_refusal.h"
 
-#include "compare.h"
-#include "fault_support.h"
-#include "server_node.h"
+#include "base/compare.h"
+#include "fabric/fault_support.h"
+#include "fabric/server_node.h"
 
 /* The fabric's note comes before any node is ready. A run that has not started has no events. */
 static unsigned unavailable_kinds(const struct run_state *s)

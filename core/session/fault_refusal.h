@@ -2,8 +2,8 @@
 #ifndef DLAB_FAULT_REFUSAL_H
 #define DLAB_FAULT_REFUSAL_H
 
-#include "run_state.h"
-#include "scenario.h"
+#include "judge/play/live/run_state.h"
+#include "scenario/scenario.h"
 
 /* True, with the reason, if the run's fabric or machine cannot inject the fault. */
 bool fault_is_refused(const struct run_state *, const struct fault *, struct err *why);

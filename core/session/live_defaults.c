@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "live_workloads.h"
-#include "node_settings.h"
+#include "base/compare.h"
+#include "judge/play/live/live_workloads.h"
+#include "learner/catalogue/catalogue.h"
+#include "scenario/node_settings.h"
 
 enum { USUAL_NODES = 3 };
 

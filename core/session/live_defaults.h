@@ -3,9 +3,9 @@
 #ifndef DLAB_LIVE_DEFAULTS_H
 #define DLAB_LIVE_DEFAULTS_H
 
-#include "json.h"
-#include "lab.h"
-#include "scenario_files.h"
+#include "base/json.h"
+#include "judge/lab/lab.h"
+#include "judge/play/live/scenario_files.h"
 
 struct live_defaults {
 	const struct lab *lab;       /* borrowed; or NULL */

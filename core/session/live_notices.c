@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "later_part.h"
-#include "lesson_rules.h"
-#include "live_report.h"
-#include "rows.h"
-#include "text.h"
-#include "verdict_text.h"
+#include "base/text.h"
+#include "learner/lessons/lesson_rules.h"
+#include "learner/progress/later_part.h"
+#include "trace/rows.h"
+#include "verdict/live_report.h"
+#include "verdict/verdict_text.h"
 
 /* The texts quote what nodes have sent. */
 static void print_lines(const char *colour, const char *text, const char *off)

@@ -3,8 +3,8 @@
 #ifndef DLAB_LIVE_NOTICES_H
 #define DLAB_LIVE_NOTICES_H
 
-#include "play.h"
-#include "style.h"
+#include "base/style.h"
+#include "judge/play/play.h"
 
 /* All zero at first. */
 struct live_notices {

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "field.h"
-#include "rows.h"
+#include "trace/field.h"
+#include "trace/rows.h"
 
 static bool is_on_link(const struct lanes *l, const struct event *e)
 {

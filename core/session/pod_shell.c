@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "compose_project.h"
-#include "docker_sweep.h"
-#include "subprocess.h"
+#include "base/subprocess.h"
+#include "docker/compose_project.h"
+#include "docker/docker_sweep.h"
 
 /* $0 is the container's name. The status of the user's last command is not a failure of `docker exec`. */
 static const char shell_script[] =

@@ -1,11 +1,11 @@
 #include "save_replay.h"
 
-#include "bounded_call.h"
-#include "jobs.h"
-#include "play.h"
-#include "saved_run.h"
-#include "scenario_files.h"
-#include "scenario_test.h"
+#include "judge/play/live/saved_run.h"
+#include "judge/play/live/scenario_files.h"
+#include "judge/play/play.h"
+#include "judge/play/scenario_test.h"
+#include "process/bounded_call.h"
+#include "runner/jobs.h"
 
 enum { STALL_LIMIT_S = 60 };
 

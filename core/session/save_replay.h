@@ -2,7 +2,7 @@
 #ifndef DLAB_SAVE_REPLAY_H
 #define DLAB_SAVE_REPLAY_H
 
-#include "run.h"
+#include "judge/play/run.h"
 
 /* Appends the outcome as a sentence. `live` is how the live run was started, and `violation` is from its report.
  * Does nothing without a violation, or in real time. The replay has its own process, and stores nothing. */

@@ -1,10 +1,10 @@
 #include "session_state.h"
 
-#include "link_settings.h"
-#include "message_fault.h"
-#include "reachability.h"
-#include "rows.h"
-#include "work_meter.h"
+#include "trace/link_settings.h"
+#include "trace/message_fault.h"
+#include "trace/reachability.h"
+#include "trace/rows.h"
+#include "trace/work_meter.h"
 
 /* A node need not report every change, so some fields may be out of date. */
 static void print_report(struct buf *b, const struct play *p, const struct event *report)

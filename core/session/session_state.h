@@ -2,7 +2,7 @@
 #ifndef DLAB_SESSION_STATE_H
 #define DLAB_SESSION_STATE_H
 
-#include "live_command.h"
+#include "judge/play/live/live_command.h"
 
 /* Appends lines, which may quote what nodes have sent. */
 void session_state_print(struct buf *, struct live_commands *);

@@ -3,15 +3,15 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "fabric.h"
+#include "fabric/fabric.h"
+#include "judge/play/live/live_lie.h"
+#include "judge/play/live/live_workloads.h"
+#include "judge/play/live/request_examples.h"
+#include "learner/catalogue/catalogue.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_syntax.h"
 #include "fault_effect.h"
 #include "fault_refusal.h"
-#include "live_lie.h"
-#include "live_workloads.h"
-#include "request_examples.h"
-#include "run_command.h"
-#include "scenario_syntax.h"
 
 bool typed_command_begins(const struct run_state *s, struct slice word)
 {

@@ -8,8 +8,8 @@
 #ifndef DLAB_TYPED_COMMAND_H
 #define DLAB_TYPED_COMMAND_H
 
-#include "fault_command.h"
-#include "run_state.h"
+#include "judge/play/live/run_state.h"
+#include "scenario/fault_command.h"
 
 enum typed_result { TYPED_OK, TYPED_NO_EFFECT, TYPED_INVALID };
 

@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 
+#include "base/shorten.h"
 #include "call_origin.h"
 #include "canon.h"
 #include "field.h"
 #include "proto.h"
-#include "shorten.h"
 
 /* What these nodes tell by `state` and `apply`, as if they had shown it. */
 static const char votes[] = "vote in term", entries[] = "log";

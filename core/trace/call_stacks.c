@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <limits.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 const json_t *call_stacks_of(const json_t *explanation)
 {

@@ -17,7 +17,7 @@
 #ifndef DLAB_CALL_STACKS_H
 #define DLAB_CALL_STACKS_H
 
-#include "json.h"
+#include "base/json.h"
 
 #define STORE_CALL_STACKS "call_stacks"
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "json.h"
+#include "base/json.h"
 #include "proto.h"
 
 /* Beyond this an exponent is only compared as "very large". */

@@ -5,7 +5,7 @@
 #ifndef DLAB_CANON_H
 #define DLAB_CANON_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Appends the canonical text of a value that is known to be valid JSON (proto.h: json_valid). */
 void json_canon(struct buf *, struct slice value);

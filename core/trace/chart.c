@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/shorten.h"
 #include "proto.h"
-#include "shorten.h"
 
 /* --- tables --- */
 

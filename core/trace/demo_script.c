@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "json.h"
+#include "base/json.h"
 
 /* 200 words a minute, after a moment to find the new caption. */
 enum { READING_START_MS = 1500, WORD_MS = 300, THINKING_MS = 2000 };

@@ -5,7 +5,7 @@
 #ifndef DLAB_DEMO_SCRIPT_H
 #define DLAB_DEMO_SCRIPT_H
 
-#include "arena.h"
+#include "base/arena.h"
 #include "finding_data.h"
 
 #define DEMO_SCRIPT_KEY "demo"

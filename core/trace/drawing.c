@@ -3,9 +3,9 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/shorten.h"
 #include "canon.h"
 #include "proto.h"
-#include "shorten.h"
 
 enum { DECODED_MAX = 256 };
 

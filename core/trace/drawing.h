@@ -10,7 +10,7 @@
 #ifndef DLAB_DRAWING_H
 #define DLAB_DRAWING_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum {
 	DRAWING_PICTURES = 4,  /* one more replaces the picture that has been unchanged for longest */

@@ -17,7 +17,7 @@
 #ifndef DLAB_EVENT_H
 #define DLAB_EVENT_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* name, text on the screen, one-line meaning. Run files hold the numbers: a new one goes to the end. */
 #define EVENT_KINDS(X) \

@@ -1,8 +1,8 @@
 #include "fault.h"
 
+#include "vtime/time_units.h"
 #include "event.h"
 #include "proto.h"
-#include "time_units.h"
 
 /* --- words of the language ---
  *

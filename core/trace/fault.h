@@ -5,10 +5,10 @@
 #ifndef DLAB_FAULT_H
 #define DLAB_FAULT_H
 
-#include "base.h"
-#include "disk.h"
+#include "base/base.h"
+#include "vtime/disk.h"
+#include "vtime/local_clock.h"
 #include "lanes.h"
-#include "local_clock.h"
 
 enum fault_flag {
 	FAULT_LINKS = 1 << 0,       /* it acts on links; the others act on the nodes in `from` */

@@ -3,7 +3,7 @@
 #include <float.h>
 #include <stdlib.h>
 
-#include "json_plain.h"
+#include "base/json_plain.h"
 #include "proto.h"
 
 enum { KEY_BYTES_MAX = 64 };

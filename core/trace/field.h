@@ -6,9 +6,9 @@
 #ifndef DLAB_FIELD_H
 #define DLAB_FIELD_H
 
-#include "arena.h"
+#include "base/arena.h"
+#include "base/json.h"
 #include "canon.h"
-#include "json.h"
 
 enum field_state {
 	FIELD_ABSENT,     /* or null */

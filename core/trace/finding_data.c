@@ -2,7 +2,7 @@
 
 #include <limits.h>
 
-#include "text.h"
+#include "base/text.h"
 
 size_t finding_claim_count(const struct finding_data *f)
 {

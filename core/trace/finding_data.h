@@ -12,7 +12,7 @@
 #ifndef DLAB_FINDING_DATA_H
 #define DLAB_FINDING_DATA_H
 
-#include "json.h"
+#include "base/json.h"
 #include "trace.h"
 
 /* The property of a check that enforces the manual's page on the protocol, which holds in every lab. */

@@ -6,8 +6,8 @@
 #ifndef DLAB_HISTORY_H
 #define DLAB_HISTORY_H
 
-#include "arena.h"
-#include "base.h"
+#include "base/arena.h"
+#include "base/base.h"
 
 enum op_status { OP_PENDING, OP_OK, OP_FAILED, OP_MAYBE, OP_SKIPPED };
 

@@ -1,7 +1,7 @@
 #include "lab_picture.h"
 
+#include "base/shorten.h"
 #include "field.h"
-#include "shorten.h"
 
 enum { ARGUMENTS_TEXT = 26, TYPE_TEXT = 24 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_LAB_TERMS_H
 #define DLAB_LAB_TERMS_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { GROUP_NAME = 24 };
 

@@ -8,7 +8,7 @@
 #ifndef DLAB_LANES_H
 #define DLAB_LANES_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum {
 	NODES_MAX = 124, SERVICES = 4,

@@ -2,7 +2,7 @@
 #ifndef DLAB_LOG_TIMESTAMP_H
 #define DLAB_LOG_TIMESTAMP_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* A time that is part of the line's message stays. */
 void log_print_without_timestamp(struct buf *, struct slice line);

@@ -1,10 +1,10 @@
 #include "moment.h"
 
+#include "base/slice_split.h"
 #include "event_types.h"
 #include "field.h"
 #include "message_fault.h"
 #include "proto.h"
-#include "slice_split.h"
 
 enum { VALUE_MAX = 40 }; /* bytes of a value that is shown */
 

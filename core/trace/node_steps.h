@@ -6,7 +6,7 @@
 #ifndef DLAB_NODE_STEPS_H
 #define DLAB_NODE_STEPS_H
 
-#include "store.h"
+#include "trace/store/store.h"
 
 #define STORE_SERVERS "servers" /* a key of the run file: "1" if the nodes host a lab's servers */
 

@@ -5,8 +5,8 @@
 #ifndef DLAB_OBSERVED_FAILURE_H
 #define DLAB_OBSERVED_FAILURE_H
 
+#include "trace/store/store.h"
 #include "chart.h"
-#include "store.h"
 
 enum { OBSERVER_EVIDENCE = 16 };
 

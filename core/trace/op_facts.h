@@ -2,7 +2,7 @@
 #ifndef DLAB_OP_FACTS_H
 #define DLAB_OP_FACTS_H
 
-#include "compare.h"
+#include "base/compare.h"
 #include "history.h"
 #include "proto.h"
 

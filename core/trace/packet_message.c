@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "json.h"
-#include "net.h"
+#include "base/json.h"
+#include "base/shorten.h"
+#include "net/net.h"
 #include "node_steps.h"
 #include "payload_text.h"
-#include "shorten.h"
 
 #define RETRANSMITTED "retransmitted: "
 

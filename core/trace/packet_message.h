@@ -5,7 +5,7 @@
 #ifndef DLAB_PACKET_MESSAGE_H
 #define DLAB_PACKET_MESSAGE_H
 
-#include "store.h"
+#include "trace/store/store.h"
 
 enum { PACKET_LABEL_SIZE = 96, PACKET_TYPE_SIZE = 32 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_PAYLOAD_TEXT_H
 #define DLAB_PAYLOAD_TEXT_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* HEADERS: a first line and then `Name: value` lines, as in HTTP. Its body may be binary. */
 enum payload_form { PAYLOAD_BINARY, PAYLOAD_TEXT, PAYLOAD_HEADERS };

@@ -14,7 +14,7 @@
 #ifndef DLAB_PHASE_LOG_H
 #define DLAB_PHASE_LOG_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* The "rule" of a run whose whole test was skipped. Its verdict is "unknown", and "seen" has the reason. */
 #define TEST_CANNOT_RUN "the test cannot run here"

@@ -4,7 +4,7 @@
 
 #include <endian.h>
 
-#include "utf8.h"
+#include "base/utf8.h"
 
 enum { PLAIN = 1, SPACE = 2, DIGIT = 4, HEX = 8 };
 #define S_ SPACE

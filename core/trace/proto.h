@@ -7,7 +7,7 @@
 #ifndef DLAB_PROTO_H
 #define DLAB_PROTO_H
 
-#include "base.h"
+#include "base/base.h"
 #include "event.h"
 
 /* Every limit of a node in one table. Passing one is an event or a verdict, never a crash. */

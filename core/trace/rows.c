@@ -3,15 +3,15 @@
 #include <langinfo.h>
 #include <stdio.h>
 
+#include "base/compare.h"
+#include "base/json.h"
+#include "base/shorten.h"
 #include "byzantine_mark.h"
-#include "compare.h"
 #include "event_types.h"
 #include "field.h"
-#include "json.h"
 #include "log_timestamp.h"
 #include "packet_message.h"
 #include "proto.h"
-#include "shorten.h"
 
 enum { CELL_MAX = 9, CELL_USUAL = 4, CELL_MIN = 3, CELLS_MAX = (ROWS_NODES_MAX + 2) * CELL_MAX };
 enum { TEXT_MIN = 24, TEXT_USUAL = 44, TEXT_AMPLE = 80, HEAD_LINES_MAX = 3 };

@@ -12,8 +12,8 @@
 #ifndef DLAB_ROWS_H
 #define DLAB_ROWS_H
 
+#include "base/style.h"
 #include "moment.h"
-#include "style.h"
 #include "trace.h"
 
 enum { ROWS_NODES_MAX = 9 }; /* with more, no columns */

@@ -16,7 +16,7 @@
 #ifndef DLAB_SHOW_H
 #define DLAB_SHOW_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* What is wrong with the body of a "show", which is known to be a valid object; static. NULL: nothing. */
 const char *show_wrong(struct slice body);

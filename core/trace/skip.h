@@ -10,7 +10,7 @@
 #ifndef DLAB_SKIP_H
 #define DLAB_SKIP_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Ordinals stand in run files and in commands that people keep, so the number of streams stays what it is. */
 enum { SKIP_CLIENTS = 132 }; /* only they have workloads */

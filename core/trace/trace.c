@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/costly_asserts.h"
 #include "byzantine_mark.h"
 #include "call_origin.h"
-#include "costly_asserts.h"
 #include "event_types.h"
 #include "exchanges.h"
 

@@ -7,7 +7,7 @@
 #ifndef DLAB_TRACE_H
 #define DLAB_TRACE_H
 
-#include "arena.h"
+#include "base/arena.h"
 #include "event.h"
 #include "lanes.h"
 

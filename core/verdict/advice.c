@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
+#include "base/compare.h"
+#include "base/text.h"
 #include "code_findings.h"
-#include "compare.h"
-#include "text.h"
 
 enum { SLIP_COLUMNS = 320 };
 

@@ -14,7 +14,7 @@
 #ifndef DLAB_ADVICE_H
 #define DLAB_ADVICE_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* What supports a candidate, weakest first. */
 enum advice_basis {

@@ -2,13 +2,13 @@
 
 #include <ctype.h>
 
-#include "canon.h"
-#include "compare.h"
-#include "field.h"
-#include "proto.h"
-#include "rows.h"
-#include "shorten.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "trace/canon.h"
+#include "trace/field.h"
+#include "trace/proto.h"
+#include "trace/rows.h"
 
 enum { VALUE_COLUMNS_MIN = 12, VALUE_COLUMNS_READABLE = 24, LIST_COLUMNS_MIN = 34, ELLIPSIS = 3 };
 

@@ -4,7 +4,7 @@
 #ifndef DLAB_BODY_TEXT_H
 #define DLAB_BODY_TEXT_H
 
-#include "base.h"
+#include "base/base.h"
 
 bool body_is_object(struct slice);
 /* A number, key or string of the body is this value, however it is written, or a string has it as a word. The body's

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "language_table.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/language_table.h"
+#include "base/text.h"
 
 enum { LINE_BYTES = 1000, TEXT_COLUMNS = 240, GROUPS = 6, MESSAGES_MAX = 200 };
 

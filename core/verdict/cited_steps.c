@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
+#include "trace/node_steps.h"
 #include "advice.h"
-#include "node_steps.h"
 
 static int priority_of_line(const json_t *line)
 {

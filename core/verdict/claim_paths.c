@@ -3,9 +3,9 @@
  * The trace knows which input each handler ran for. Followed backwards from a claim, that gives its causes. Followed
  * forwards from the subject's origin and from each claim's request, it gives their trees of consequences. A finding
  * without claims has its evidence in their place. */
+#include "trace/byzantine_mark.h"
+#include "trace/field.h"
 #include "body_text.h"
-#include "byzantine_mark.h"
-#include "field.h"
 #include "inquiry.h"
 
 enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNIQUE_FIELDS = 3 };

@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
+#include "base/shorten.h"
+#include "base/text.h"
 #include "body_text.h"
-#include "shorten.h"
-#include "text.h"
 
 enum { NAME_COLUMNS_MAX = 12, NAME_GAP = 2, CELL_GAP = 1, SUBJECT_BYTES_MAX = 20 };
 

@@ -10,7 +10,7 @@
 #ifndef DLAB_CLAIM_TABLE_H
 #define DLAB_CLAIM_TABLE_H
 
-#include "finding_data.h"
+#include "trace/finding_data.h"
 
 enum { CLAIM_MARK_COLUMNS = 2 /* on each side of a cell's text */, CLAIM_BYTES = 320 };
 

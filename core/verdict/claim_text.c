@@ -2,10 +2,10 @@
 
 #include <ctype.h>
 
+#include "base/compare.h"
+#include "trace/canon.h"
+#include "trace/proto.h"
 #include "body_text.h"
-#include "canon.h"
-#include "compare.h"
-#include "proto.h"
 
 enum { LONG_WORD = 24, WORD_HEAD = 10, WORD_TAIL = 4, MESSAGE_COLUMNS = 400 };
 

@@ -2,8 +2,8 @@
 
 #include <limits.h>
 
-#include "call_stacks.h"
-#include "text.h"
+#include "base/text.h"
+#include "trace/call_stacks.h"
 
 enum { TEXT_COLUMNS = 500 };
 

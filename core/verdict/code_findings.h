@@ -8,7 +8,7 @@
 #ifndef DLAB_CODE_FINDINGS_H
 #define DLAB_CODE_FINDINGS_H
 
-#include "json.h"
+#include "base/json.h"
 
 #define CODE_ERROR "error"
 #define CODE_UNDEFINED "undefined"

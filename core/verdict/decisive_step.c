@@ -3,10 +3,10 @@
  *
  * Usually it is the step of the wrong claim. tests/cli/test_decisive_steps.py measures how often the choice is right,
  * and a new exception must raise that score. */
+#include "trace/field.h"
+#include "trace/node_steps.h"
 #include "body_text.h"
-#include "field.h"
 #include "inquiry.h"
-#include "node_steps.h"
 
 /* The events of a node that lie strictly between two others. */
 struct window {

@@ -2,8 +2,8 @@
 #ifndef DLAB_EXPLAIN_H
 #define DLAB_EXPLAIN_H
 
-#include "event_types.h"
-#include "trace.h"
+#include "trace/event_types.h"
+#include "trace/trace.h"
 
 struct warning {
 	enum warning_kind kind;

@@ -2,7 +2,7 @@
 
 #include <signal.h>
 
-#include "call_stacks.h"
+#include "trace/call_stacks.h"
 #include "inquiry.h"
 
 enum { FLOOD_EVENTS = 5000, FLOOD_MS = 500, WRITES_SHOWN = 4 };

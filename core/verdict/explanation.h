@@ -26,11 +26,11 @@
 #ifndef DLAB_EXPLANATION_H
 #define DLAB_EXPLANATION_H
 
-#include "fault.h"
-#include "finding_data.h"
-#include "history.h"
-#include "json.h"
-#include "trace.h"
+#include "base/json.h"
+#include "trace/fault.h"
+#include "trace/finding_data.h"
+#include "trace/history.h"
+#include "trace/trace.h"
 
 enum { STORY_LINES = 22, SUBJECT_ARRIVALS_MAX = 16 };
 

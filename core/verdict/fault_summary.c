@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "byzantine_mark.h"
-#include "event_types.h"
-#include "message_fault.h"
+#include "trace/byzantine_mark.h"
+#include "trace/event_types.h"
+#include "trace/message_fault.h"
 
 enum { NAMES_MAX = 6 }; /* of the largest group in a partition */
 

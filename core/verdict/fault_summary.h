@@ -2,8 +2,8 @@
 #ifndef DLAB_FAULT_SUMMARY_H
 #define DLAB_FAULT_SUMMARY_H
 
-#include "fault.h"
-#include "trace.h"
+#include "trace/fault.h"
+#include "trace/trace.h"
 
 struct fault_line {
 	char *text; /* owned */

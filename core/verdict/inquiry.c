@@ -1,8 +1,8 @@
 #include "inquiry.h"
 
+#include "base/text.h"
+#include "trace/node_steps.h"
 #include "body_text.h"
-#include "node_steps.h"
-#include "text.h"
 
 enum { TYPE_COLUMNS = 28, STEP_EVENTS_MAX = 200, LATE_MS = 40 /* beyond the usual latency */ };
 

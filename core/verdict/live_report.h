@@ -20,8 +20,8 @@
 #ifndef DLAB_LIVE_REPORT_H
 #define DLAB_LIVE_REPORT_H
 
-#include "json.h"
-#include "store.h"
+#include "base/json.h"
+#include "trace/store/store.h"
 
 /* Owned by the caller; NULL if the run has none. */
 json_t *live_report_of(struct store_run *);

@@ -1,6 +1,6 @@
 #include "log_text.h"
 
-#include "compare.h"
+#include "base/compare.h"
 
 bool log_report(const struct event *e, const char *prefix, struct slice *rest)
 {

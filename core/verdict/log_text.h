@@ -2,7 +2,7 @@
 #ifndef DLAB_LOG_TEXT_H
 #define DLAB_LOG_TEXT_H
 
-#include "trace.h"
+#include "trace/trace.h"
 
 /* The SDKs begin their reports with these words. The first continues as in `"gossip" from n2`. */
 #define LOG_NO_HANDLER "dlab: no handler for "

@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 enum mit_use { MIT_SHOWN, MIT_TYPED };
 

@@ -3,7 +3,7 @@
 #ifndef DLAB_MIT_WORDS_H
 #define DLAB_MIT_WORDS_H
 
-#include "base.h"
+#include "base/base.h"
 
 void mit_words_enable(void);
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 #define ASAN_MARK "ERROR: AddressSanitizer: "
 #define UBSAN_MARK ": runtime error: "

@@ -6,13 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "call_stacks.h"
-#include "compare.h"
-#include "file_list.h"
-#include "language_table.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/language_table.h"
+#include "base/text.h"
+#include "base/utf8.h"
+#include "trace/call_stacks.h"
 #include "log_text.h"
-#include "text.h"
-#include "utf8.h"
 
 enum { LINE_BYTES = 600, NAME_COLUMNS = 80, GROUPS = 6, CRASH_LINES = 3000 };
 

@@ -5,8 +5,8 @@
 #ifndef DLAB_STACK_TRACE_H
 #define DLAB_STACK_TRACE_H
 
-#include "json.h"
-#include "trace.h"
+#include "base/json.h"
+#include "trace/trace.h"
 
 struct stack_reader;
 

@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
+#include "base/compare.h"
+#include "base/text.h"
+#include "trace/fault.h"
+#include "trace/field.h"
+#include "trace/proto.h"
 #include "body_text.h"
-#include "compare.h"
-#include "fault.h"
-#include "field.h"
-#include "proto.h"
-#include "text.h"
 
 enum {
 	EVENTS_READ = 200000, SLOTS = 8192, STREAMS_MAX = 2048, COUNTERS_MAX = 16, OUTPUTS_MAX = 64, NAME_COLUMNS = 28,

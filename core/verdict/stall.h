@@ -6,8 +6,8 @@
 #ifndef DLAB_STALL_H
 #define DLAB_STALL_H
 
+#include "trace/trace.h"
 #include "advice.h"
-#include "trace.h"
 
 struct stall {
 	const struct trace *trace;

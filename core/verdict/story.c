@@ -2,13 +2,13 @@
  * that hit those. A message has one line. */
 #include <stdlib.h>
 
+#include "base/text.h"
+#include "trace/byzantine_mark.h"
+#include "trace/event_types.h"
+#include "trace/rows.h"
 #include "body_text.h"
-#include "byzantine_mark.h"
-#include "event_types.h"
 #include "fault_summary.h"
 #include "inquiry.h"
-#include "rows.h"
-#include "text.h"
 
 enum {
 	COLUMNS = 130, FAULTS_MAX = 4, CONNECTIONS_MAX = 3, REPLIES_MAX = 4,

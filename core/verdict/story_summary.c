@@ -3,14 +3,14 @@
  *
  * A line that adds nothing to a more important one has priority 0. A reply names its request, and a message names the
  * timer that sent it, so neither of those needs a line. */
+#include "base/compare.h"
+#include "base/text.h"
+#include "trace/byzantine_mark.h"
+#include "trace/event_types.h"
+#include "trace/field.h"
+#include "trace/rows.h"
 #include "body_text.h"
-#include "byzantine_mark.h"
-#include "compare.h"
-#include "event_types.h"
-#include "field.h"
 #include "inquiry.h"
-#include "rows.h"
-#include "text.h"
 
 enum {
 	ONE_ROW = 46, TWO_ROWS = 96, THREE_ROWS = 136, ANY_BODY = 2 * THREE_ROWS,

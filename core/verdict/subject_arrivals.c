@@ -2,9 +2,9 @@
  *
  * It makes no guess about the cause. If there are too many, it keeps the first arrival at each node, and then as varied
  * a sample as possible. A finding whose subject no message names gets the late and duplicate arrivals instead. */
+#include "trace/node_steps.h"
 #include "body_text.h"
 #include "inquiry.h"
-#include "node_steps.h"
 
 struct sample {
 	const struct event *at[SUBJECT_ARRIVALS_MAX];

@@ -2,12 +2,12 @@
  *
  * An event concerns it if it names the subject, or follows from a request that the check cites. If no message names the
  * subject, as with a sum or a clock, any event may concern it. */
+#include "base/slice_split.h"
+#include "trace/canon.h"
+#include "trace/field.h"
+#include "trace/proto.h"
 #include "body_text.h"
-#include "canon.h"
-#include "field.h"
 #include "inquiry.h"
-#include "proto.h"
-#include "slice_split.h"
 
 enum { DISTINCT_BYTES = 3, ID_FIELDS_TRIED = 8 };
 

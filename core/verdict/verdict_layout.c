@@ -3,8 +3,8 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "shorten.h"
-#include "text.h"
+#include "base/shorten.h"
+#include "base/text.h"
 
 enum {
 	INDENT = 4, LABEL_COLUMNS = 10, PLACE_COLUMNS_MAX = 48, GAP = 2,

@@ -4,8 +4,8 @@
 #ifndef DLAB_VERDICT_LAYOUT_H
 #define DLAB_VERDICT_LAYOUT_H
 
-#include "base.h"
-#include "style.h"
+#include "base/base.h"
+#include "base/style.h"
 
 struct verdict_layout {
 	const struct style *style; /* borrowed */

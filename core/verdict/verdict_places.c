@@ -4,9 +4,9 @@
 #include <strings.h>
 #include <sys/stat.h>
 
-#include "call_stacks.h"
+#include "base/file_list.h"
+#include "trace/call_stacks.h"
 #include "explanation.h"
-#include "file_list.h"
 #include "verdict_text.h"
 
 enum { PLACES_MAX = 20, FOLDERS_MAX = 20, UNWRAPPED_COLUMNS = 1000 };

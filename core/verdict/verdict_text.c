@@ -5,13 +5,13 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "base/compare.h"
+#include "trace/phase_log.h"
 #include "advice.h"
 #include "body_text.h"
 #include "code_findings.h"
-#include "compare.h"
 #include "explanation.h"
 #include "mit_words.h"
-#include "phase_log.h"
 
 enum {
 	BLOCKS_MAX = 4 * STORY_LINES + 32,

@@ -7,8 +7,8 @@
 #ifndef DLAB_VERDICT_TEXT_H
 #define DLAB_VERDICT_TEXT_H
 
-#include "json.h"
-#include "store.h"
+#include "base/json.h"
+#include "trace/store/store.h"
 #include "verdict_layout.h"
 
 /* A key of a run file; absent before 0.5.0. */

@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-#include "text.h"
+#include "base/text.h"
 
 enum { LONG_WORD = 30 };
 

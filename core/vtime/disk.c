@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "out_of_memory.h"
+#include "base/out_of_memory.h"
 
 /* --- the folder --- */
 

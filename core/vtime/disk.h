@@ -15,7 +15,7 @@
 #include <limits.h>
 #include <sys/stat.h>
 
-#include "base.h"
+#include "base/base.h"
 
 struct disk;
 struct disk_file;

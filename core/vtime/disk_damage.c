@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "compare.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/files.h"
 
 enum { SECTOR = 512, LOSSES_NAMED = 3 };
 

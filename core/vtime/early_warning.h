@@ -4,7 +4,7 @@
 #ifndef DLAB_EARLY_WARNING_H
 #define DLAB_EARLY_WARNING_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct warning_listener {
 	void (*warn)(void *ctx, const char *text); /* NULL: warnings are dropped */

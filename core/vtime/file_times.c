@@ -3,7 +3,7 @@
 #include <search.h>
 #include <stdlib.h>
 
-#include "out_of_memory.h"
+#include "base/out_of_memory.h"
 
 static int by_name(const void *a, const void *b)
 {

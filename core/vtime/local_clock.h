@@ -6,7 +6,7 @@
 #ifndef DLAB_LOCAL_CLOCK_H
 #define DLAB_LOCAL_CLOCK_H
 
-#include "base.h"
+#include "base/base.h"
 
 #define LOCAL_CLOCK_INLINE static inline __attribute__((always_inline))
 

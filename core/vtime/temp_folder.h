@@ -13,7 +13,7 @@
 #ifndef DLAB_TEMP_FOLDER_H
 #define DLAB_TEMP_FOLDER_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct temp_folder;
 

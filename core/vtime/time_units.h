@@ -2,7 +2,7 @@
 #ifndef DLAB_TIME_UNITS_H
 #define DLAB_TIME_UNITS_H
 
-#include "base.h"
+#include "base/base.h"
 
 #define TIME_UNIT_NAMES "h, min, s, ms, us or ns"
 

@@ -7,7 +7,7 @@
 #ifndef DLAB_TURNS_H
 #define DLAB_TURNS_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { TURNS_TEXT_MAX = 160 };
 

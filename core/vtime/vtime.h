@@ -18,9 +18,9 @@
 
 #include <sys/types.h>
 
+#include "base/user_ids.h"
 #include "local_clock.h"
 #include "turns.h"
-#include "user_ids.h"
 
 /* --- file_times.c: when programs in virtual time have changed a file. The kernel stamps files by the real clock, and
  * others need that; a program that asks is told what stands here. It outlives them: a node finds its files again --- */

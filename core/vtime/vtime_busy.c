@@ -8,8 +8,8 @@
 
 #include <time.h>
 
+#include "base/subprocess.h"
 #include "early_warning.h"
-#include "subprocess.h"
 
 enum { LOOK_EVERY_MS = 1000, SLOWER_THAN_REAL = 4 };
 

@@ -21,7 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "libc_compat.h"
+#include "base/libc_compat.h"
 
 /* --- the filter --- */
 

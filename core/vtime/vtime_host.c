@@ -12,7 +12,7 @@
 #include <sys/ioctl.h>
 #include <sys/utsname.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { CONFIG_MAX = 1 << 16 };
 

@@ -48,8 +48,8 @@
 #include <sys/syscall.h>
 #include <sys/user.h>
 
+#include "net/net.h"
 #include "kernel_abi.h"
-#include "net.h"
 
 #ifdef __x86_64__
 #include "vtime_x86_64.h"

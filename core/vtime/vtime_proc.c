@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { TICK_NS = 10000000, RESIDENT_KB_MOST = 32768, FILE_MOST = 4 << 20 };
 

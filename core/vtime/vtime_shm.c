@@ -17,8 +17,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "libc_compat.h"
-#include "locked_folder.h"
+#include "base/libc_compat.h"
+#include "base/locked_folder.h"
 
 #define SHM_FOLDER "/dev/shm"
 

@@ -1,7 +1,7 @@
 /* vtime_sockets.c - sockets of the simulated network (net.h): how a program gets one, and gives it an address. A
  * program that has no such network, and every other descriptor, is left to the kernel. */
+#include "base/write_confinement.h"
 #include "vtime_in.h"
-#include "write_confinement.h"
 
 #ifdef VTIME_HERE
 

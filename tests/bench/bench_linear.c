@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "check_linear.h"
+#include "judge/check/check_linear.h"
 
 /* Of the processor, not of the clock on the wall: other programs may be running. */
 static int64_t cpu_ns(void)

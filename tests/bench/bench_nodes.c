@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "guard.h"
-#include "measure_names.h"
-#include "registry.h"
-#include "run.h"
+#include "judge/lab/measure_names.h"
+#include "judge/lab/registry.h"
+#include "judge/play/run.h"
+#include "process/guard.h"
 
 static _Noreturn void die(const char *what)
 {

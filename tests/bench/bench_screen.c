@@ -16,8 +16,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "action.h"
-#include "dash.h"
+#include "input/action.h"
+#include "model/dash.h"
 
 enum { NODES = 5, W = 200, H = 60, FRAME_MS = 34 }; /* so wide that Cluster and Flow use the wide layout */
 

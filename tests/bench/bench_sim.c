@@ -18,10 +18,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "child.h"
-#include "guard.h"
-#include "play.h"
+#include "judge/play/play.h"
+#include "process/child.h"
+#include "process/guard.h"
+#include "sandbox/box.h"
 
 extern char **environ;
 

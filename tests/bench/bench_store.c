@@ -2,7 +2,7 @@
  * statement, transactions of as many rows, the same table, WAL, synchronous=OFF. Everything stays on one core.
  *
  *	bench_store [EVENTS [ROUNDS]] */
-#include "store.h"
+#include "trace/store/store.h"
 
 #include <sched.h>
 #include <sqlite3.h>

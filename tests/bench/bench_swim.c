@@ -10,8 +10,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "guard.h"
-#include "run.h"
+#include "judge/play/run.h"
+#include "process/guard.h"
 
 extern const struct lab lab_swim;
 

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "guard.h"
-#include "pages.h"
-#include "play.h"
-#include "weather.h"
+#include "base/pages.h"
+#include "judge/play/faults/weather.h"
+#include "judge/play/play.h"
+#include "process/guard.h"
 
 enum { LIMIT_MS = 600000 };
 

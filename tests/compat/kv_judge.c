@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "guard.h"
-#include "lab.h"
-#include "run.h"
+#include "judge/lab/lab.h"
+#include "judge/play/run.h"
+#include "process/guard.h"
 
 enum { NODES = 3, ADDS = 20 };
 

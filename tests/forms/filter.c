@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "canon.h"
+#include "fabric/route.h"
+#include "trace/canon.h"
 #include "forms.h"
-#include "route.h"
 #include "struct_fields.h"
 
 void real_init(struct router *, const struct cluster *, bool, bool) __asm__("__real_router_init");

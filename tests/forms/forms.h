@@ -8,7 +8,7 @@
 #ifndef DLAB_FORMS_H
 #define DLAB_FORMS_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* run.py reads this table. Each form is in one of the two combinations, and the forms of one go together. */
 #define FORMS(X) \

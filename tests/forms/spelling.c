@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto.h"
+#include "trace/proto.h"
 
 enum {
 	EXACT_DIGITS = 15, /* a node cannot keep a longer integer in a double */

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "proto.h"
+#include "trace/proto.h"
 
 enum { FIELDS_MAX = 64, TYPES_MAX = 256, NAME_BYTES = 32 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_STRUCT_FIELDS_H
 #define DLAB_STRUCT_FIELDS_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum node_struct { STRUCT_MESSAGE, STRUCT_REPORT };
 

@@ -11,9 +11,9 @@
 #ifndef DLAB_ENVELOPE_ORACLE_H
 #define DLAB_ENVELOPE_ORACLE_H
 
-#include "json.h"
-#include "proto.h"
-#include "show.h"
+#include "base/json.h"
+#include "trace/proto.h"
+#include "trace/show.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* Any bytes as course.txt: an error that names a line, or a course whose students' copy parses to the same assignments
  * and has no hidden test or extension. */
-#include "course_copy.h"
+#include "course/course_copy.h"
 #include "need.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);

@@ -1,7 +1,7 @@
 /* Any bytes as dlab.json: an error with a sentence that a terminal can show, or a workspace in which every lab has a
  * command. For libFuzzer, or a main that hands over a file. */
+#include "base/workspace.h"
 #include "need.h"
-#include "workspace.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 

@@ -2,9 +2,9 @@
  * For libFuzzer, or a main that hands over a file. */
 #include <stdlib.h>
 
-#include "check_result.h"
+#include "export/check_result.h"
+#include "trace/proto.h"
 #include "need.h"
-#include "proto.h"
 
 enum { JUDGED_MAX = 10 }; /* more could take long */
 

@@ -1,6 +1,6 @@
 /* Any bytes as a lab.txt: an error that names a line, or a lab whose tables the engine can read. */
-#include "calls.h"
-#include "lab_folder.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/lab/calls.h"
 #include "need.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);

@@ -1,9 +1,9 @@
 /* Any bytes as the packets of a connection: each gets a valid record of bounded size.
  * A packet is a byte of flags, its length in two bytes, and its payload. */
-#include "framing.h"
+#include "trace/decode/framing.h"
+#include "trace/decode/packet_record.h"
+#include "trace/packet_message.h"
 #include "need.h"
-#include "packet_message.h"
-#include "packet_record.h"
 
 enum { FROM_SERVER = 1, FOLLOWS_GAP = 2, IS_TRUNCATED = 4, OVERLAPS = 8, HAS_FIN = 16, IS_UDP = 32, IS_RESENT = 64 };
 enum { HEAD = 3, MISSING = 7, ESCAPE = 6 };

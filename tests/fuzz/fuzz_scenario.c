@@ -1,8 +1,8 @@
 /* Any bytes as a scenario file: an error that names a line, or a scenario that can be played to its end, and that is
  * either a test or refused as one. */
-#include "demo.h"
+#include "demos/demo.h"
+#include "judge/play/scenario_test.h"
 #include "need.h"
-#include "scenario_test.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 

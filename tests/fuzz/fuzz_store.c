@@ -1,6 +1,6 @@
 /* Any bytes as a run file: an error with a sentence, or data that can be read. For libFuzzer, or a main that
  * hands over a file. */
-#include "store.h"
+#include "trace/store/store.h"
 
 #include <fcntl.h>
 #include <stdio.h>

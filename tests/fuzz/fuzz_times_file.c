@@ -1,6 +1,6 @@
 /* Any bytes as the file of `dlab grade --times`, and as a time: an error, or rows that each have a time or days. */
+#include "grade/intake/timestamp.h"
 #include "need.h"
-#include "timestamp.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "base.h"
+#include "base/base.h"
 
 static inline void need(bool holds)
 {

@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "action.h"
-#include "lesson.h"
-#include "live_control.h"
+#include "app/live_control.h"
+#include "input/action.h"
+#include "model/lesson.h"
 
 enum { WORDS_MAX = 64, POLL_US = 5000 };
 

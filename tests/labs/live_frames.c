@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cluster_pictures.h"
-#include "picture.h"
+#include "model/cluster_pictures.h"
+#include "screen/picture.h"
 
 enum { COLUMNS = 100, LINES = 30 };
 

@@ -1,4 +1,4 @@
 /* Linking this file turns on the engine's costly assertions. */
-#include "costly_asserts.h"
+#include "base/costly_asserts.h"
 
 const char costly_asserts_linked = 1;

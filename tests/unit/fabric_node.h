@@ -7,8 +7,8 @@
 
 #include "model.h"
 
-#include "canon.h"
-#include "proto.h"
+#include "trace/canon.h"
+#include "trace/proto.h"
 
 #define DONE "{\"dest\":\"dlab\",\"body\":{\"type\":\"done\"}}\n"
 #define INIT_OK "{\"type\":\"init_ok\",\"in_reply_to\":1}"

@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 
 static inline bool golden_diff(const char *expected, const char *actual)
 {

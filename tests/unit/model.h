@@ -11,9 +11,9 @@
 
 #include <cmocka.h>
 
-#include "arena.h"
-#include "files.h"
-#include "scratch.h"
+#include "base/arena.h"
+#include "base/files.h"
+#include "base/scratch.h"
 
 static struct rng model_rng;
 static struct arena model_arena;

@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "play.h"
+#include "judge/play/play.h"
 
 struct teller {
 	struct play play;

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "bank_unanswered.h"
+#include "judge/rules/bank_unanswered.h"
 
 #include <cmocka.h>
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <cmocka.h>
 
-#include "view_board.h"
+#include "views/view_board.h"
 
 struct told {
 	struct lanes lanes;

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "parts/boundary_crashes.h"
+#include "judge/parts/boundary_crashes.h"
 #include "teller.h"
 
 #include <cmocka.h>

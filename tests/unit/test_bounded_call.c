@@ -1,5 +1,5 @@
 /* test_bounded_call.c - the caller gets a function's answer, and survives one that crashes, spins or blocks. */
-#include "bounded_call.h"
+#include "process/bounded_call.h"
 
 #include <setjmp.h>
 #include <signal.h>

@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "byzantine_rules.h"
-#include "registry.h"
+#include "docker/byzantine_rules.h"
+#include "judge/lab/registry.h"
 
 static void expect_same_string(const char *actual, const char *expected)
 {

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "canon.h"
-#include "proto.h"
+#include "trace/canon.h"
+#include "trace/proto.h"
 
 static char *canon(const char *text)
 {

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "consistency.h"
+#include "judge/check/consistency.h"
 
 enum { OPS = 12 };
 

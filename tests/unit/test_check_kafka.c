@@ -5,8 +5,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "check_kafka.h"
-#include "ops_file.h"
+#include "judge/check/check_kafka.h"
+#include "judge/check/ops_file.h"
 
 #define LIST(...) { (const struct kafka_entry[]){ __VA_ARGS__ }, \
 	sizeof((const struct kafka_entry[]){ __VA_ARGS__ }) / sizeof(struct kafka_entry) }

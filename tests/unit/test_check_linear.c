@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "check_linear.h"
+#include "judge/check/check_linear.h"
 
 /* --- histories as text: a word calls an operation, a digit and ")" ends that of a client ---
  *

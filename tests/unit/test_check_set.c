@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "check.h"
+#include "judge/check/check.h"
 
 /* --- histories as text: one operation a word pair, in the order of events ---
  *

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "check_txn.h"
-#include "txn_graph.h"
-#include "txn_model.h"
+#include "judge/check/check_txn.h"
+#include "judge/check/txn_graph.h"
+#include "judge/check/txn_model.h"
 #include "txn_script.h"
 
 /* --- a witness must prove what it says --- */

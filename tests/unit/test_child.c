@@ -1,5 +1,5 @@
 /* test_child.c - child processes: starting, framing, writing, ending. */
-#include "child.h"
+#include "process/child.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -9,11 +9,11 @@
 
 #include <cmocka.h>
 
-#include "canon.h"
-#include "docker_pods.h"
-#include "fabric.h"
-#include "guard.h"
-#include "trace.h"
+#include "docker/docker_pods.h"
+#include "fabric/fabric.h"
+#include "process/guard.h"
+#include "trace/canon.h"
+#include "trace/trace.h"
 
 #ifndef DLAB_TESTS
 #error "DLAB_TESTS is the absolute path of tests/"

@@ -8,14 +8,14 @@
 
 #include <cmocka.h>
 
-#include "action.h"
-#include "calls.h"
-#include "injection.h"
-#include "menu.h"
-#include "registry.h"
-#include "request_examples.h"
-#include "run_command.h"
-#include "scenario.h"
+#include "input/action.h"
+#include "input/menu.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/registry.h"
+#include "judge/play/live/request_examples.h"
+#include "model/injection.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario.h"
 
 static struct dash dash;
 static struct grid grid;

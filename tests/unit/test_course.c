@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "course_copy.h"
+#include "course/course_copy.h"
 
 #define V "course: 1\n"
 #define NY V "timezone: America/New_York\n"

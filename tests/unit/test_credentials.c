@@ -2,9 +2,9 @@
  * traffic around it stays readable. In the tables, a secret is a run of the letter Z. */
 #include "model.h"
 
-#include "json.h"
-#include "old_credentials.h"
-#include "packet_record.h"
+#include "base/json.h"
+#include "trace/decode/old_credentials.h"
+#include "trace/decode/packet_record.h"
 
 #define Z8 "ZZZZZZZZ"
 #define Z64 Z8 Z8 Z8 Z8 Z8 Z8 Z8 Z8

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "framing.h"
+#include "trace/decode/framing.h"
 
 #define SETTINGS "\0\0\0\4\0\0\0\0\0"
 /* Each adds its content type and then its path, of seven letters, to HPACK's table. */

@@ -2,10 +2,10 @@
  * the same messages however they are split, and their password is never recorded. */
 #include "model.h"
 
-#include "framing.h"
+#include "base/json.h"
+#include "trace/decode/framing.h"
+#include "trace/decode/packet_record.h"
 #include "golden.h"
-#include "json.h"
-#include "packet_record.h"
 
 #define PASSWORD "hunter2"
 

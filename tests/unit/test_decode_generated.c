@@ -10,9 +10,9 @@
 
 #include <cmocka.h>
 
-#include "arena.h"
-#include "framing.h"
-#include "shorten.h"
+#include "base/arena.h"
+#include "base/shorten.h"
+#include "trace/decode/framing.h"
 
 enum { CONVERSATIONS = 150, SOAK_CONVERSATIONS = 7500, CALLS = 6, MESSAGES_MAX = 128, TURNS_MAX = 32, PIECES_MAX = 4 };
 enum { CLIENT, SERVER, SHORT_TEXT = 3000, LONG_TEXT = 3 * UNIT_KEPT_MAX };

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "demo.h"
-#include "scenario_files.h"
-#include "scenario_syntax.h"
+#include "demos/demo.h"
+#include "judge/play/live/scenario_files.h"
+#include "scenario/scenario_syntax.h"
 
 struct stage {
 	struct lanes lanes;

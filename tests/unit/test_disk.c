@@ -12,9 +12,9 @@
 
 #include <cmocka.h>
 
-#include "disk_in.h"
-#include "files.h"
-#include "scratch.h"
+#include "base/files.h"
+#include "base/scratch.h"
+#include "vtime/disk_in.h"
 
 static struct disk *disk;
 static char *folder;

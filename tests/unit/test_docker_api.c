@@ -14,8 +14,8 @@
 
 #include "skip.h"
 
-#include "docker_api.h"
-#include "files.h"
+#include "base/files.h"
+#include "docker/docker_api.h"
 
 extern char **environ;
 

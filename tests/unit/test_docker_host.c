@@ -7,9 +7,9 @@
 
 #include <cmocka.h>
 
-#include "docker_image.h"
-#include "docker_pods.h"
-#include "files.h"
+#include "base/files.h"
+#include "docker/docker_image.h"
+#include "docker/docker_pods.h"
 
 #define ID "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 #define LAYER "ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff"

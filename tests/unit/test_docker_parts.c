@@ -10,8 +10,8 @@
 
 #include <cmocka.h>
 
-#include "docker_api.h"
-#include "fabric_docker.h"
+#include "docker/docker_api.h"
+#include "docker/fabric_docker.h"
 
 /* --- the stream --- */
 

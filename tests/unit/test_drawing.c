@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "snapshot_index.h"
+#include "model/snapshot_index.h"
 
 struct run {
 	struct lanes lanes;

@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "study_programs.h"
+#include "base/files.h"
+#include "learner/study/study_programs.h"
 
 #include <cmocka.h>
 

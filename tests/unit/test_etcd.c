@@ -11,10 +11,10 @@
 
 #include "skip.h"
 
-#include "base64.h"
-#include "etcd_cluster.h"
-#include "etcd_model.h"
-#include "scratch.h"
+#include "base/base64.h"
+#include "base/scratch.h"
+#include "services/etcd_cluster.h"
+#include "services/etcd_model.h"
 
 enum { TIMEOUT_MS = 10000, SHORT_MS = 300, PATIENCE_S = 60 };
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 
-#include "experiment.h"
+#include "model/experiment.h"
 
 static bool holds(const char *expected, const char *text, bool is_failure)
 {

@@ -6,13 +6,13 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "explorer.h"
-#include "locked_folder.h"
-#include "play.h"
-#include "schedule_run.h"
-#include "scratch.h"
-#include "storm.h"
-#include "workspace.h"
+#include "base/locked_folder.h"
+#include "base/scratch.h"
+#include "base/workspace.h"
+#include "explore/explorer.h"
+#include "judge/play/faults/storm.h"
+#include "judge/play/play.h"
+#include "judge/search/schedule_run.h"
 
 #include <cmocka.h>
 

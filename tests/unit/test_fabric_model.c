@@ -5,10 +5,10 @@
 
 #include <sys/wait.h>
 
-#include "fabric.h"
-#include "server_node.h"
-#include "trace.h"
-#include "vtime.h"
+#include "fabric/fabric.h"
+#include "fabric/server_node.h"
+#include "trace/trace.h"
+#include "vtime/vtime.h"
 
 enum { NODES = 3, TIMERS = 3, INPUTS = 4096, MESSAGES = 1 << 15, LONG_MS = 60000 };
 

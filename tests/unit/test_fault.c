@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "fault.h"
+#include "trace/fault.h"
 
 static lane_set everyone(const struct lanes *l)
 {

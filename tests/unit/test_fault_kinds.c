@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "fabric_sim.h"
-#include "fault_command.h"
-#include "files.h"
+#include "base/files.h"
+#include "fabric/fabric_sim.h"
+#include "scenario/fault_command.h"
 
 #include <cmocka.h>
 

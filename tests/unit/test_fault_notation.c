@@ -5,13 +5,13 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "fabric.h"
-#include "fault_clause.h"
-#include "files.h"
-#include "lab_file.h"
-#include "run_command.h"
-#include "scenario.h"
-#include "typed_command.h"
+#include "base/files.h"
+#include "fabric/fabric.h"
+#include "judge/folder/lab_file.h"
+#include "judge/play/faults/fault_clause.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario.h"
+#include "session/typed_command.h"
 
 #include <cmocka.h>
 

@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "claims.h"
-#include "need_field.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/need_field.h"
 #include "teller.h"
 
 #include <cmocka.h>

@@ -1,8 +1,8 @@
 /* test_guard.c - nothing outlives the harness: the guard after a kill, the sweep before an end in order.
  *
  * Each test is a harness of its own, in a forked process: guard_start changes the process that calls it. */
-#include "child.h"
-#include "guard.h"
+#include "process/child.h"
+#include "process/guard.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "consistency.h"
-#include "ops_file.h"
-#include "register_scan.h"
+#include "judge/check/consistency.h"
+#include "judge/check/ops_file.h"
+#include "judge/check/register_scan.h"
 
 enum { CLIENTS = 3, EVENTS = 14 };
 

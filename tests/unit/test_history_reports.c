@@ -3,7 +3,7 @@
 #include "history_store.h"
 #include "tally.h"
 
-#include "ops_file.h"
+#include "judge/check/ops_file.h"
 
 static const char *const workload_names[] = { "register", "kv", "list", "append", "set", "counter", "queue", "mutex",
 	"lock", "bank", "echo", "unique-ids", "kafka", "list-append", "rw-register" };

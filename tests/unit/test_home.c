@@ -9,9 +9,9 @@
 
 #include <cmocka.h>
 
-#include "action.h"
-#include "dash.h"
-#include "files.h"
+#include "base/files.h"
+#include "input/action.h"
+#include "model/dash.h"
 
 #define RULE "no lost updates: a write replaces only the values that its client has read"
 #define SEEN "n2 returned [1070] at 1.250 s.\nThe value 1078 was acknowledged before, and no later write had read it."

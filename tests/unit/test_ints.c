@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "ints.h"
+#include "judge/rules/ints.h"
 
 static const struct {
 	const char *list;

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "json_plain.h"
+#include "base/json_plain.h"
 
 static const char *const plain[] = {
 	"0", "-0", "-12", "999999999999999999", "true", " false ", "null", "\"\"", "\"a\\n\\\"\\\\\\/\\b\\f\\r\\tz\"",

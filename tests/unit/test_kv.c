@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "kv.h"
+#include "judge/kv/kv.h"
 #include "teller.h"
 
 #include <cmocka.h>

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "exchanges.h"
-#include "observer.h"
-#include "run_picture.h"
+#include "judge/lab/run_picture.h"
+#include "trace/exchanges.h"
+#include "trace/observer.h"
 
 /* A script has a line for each event: "KIND SRC DST BODY", with ' for ". An arrival belongs to the last send. */
 #define OP(node, request, reply) \

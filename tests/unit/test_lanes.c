@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "event.h"
-#include "history.h"
-#include "lanes.h"
+#include "trace/event.h"
+#include "trace/history.h"
+#include "trace/lanes.h"
 
 static int find(const struct lanes *l, const char *name)
 {

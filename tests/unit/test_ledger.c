@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "ledger.h"
+#include "judge/rules/ledger.h"
 #include "teller.h"
 
 #include <cmocka.h>

@@ -7,13 +7,13 @@
 
 #include <cmocka.h>
 
-#include "guide.h"
-#include "lesson.h"
-#include "lesson_commands.h"
-#include "lesson_view.h"
-#include "markdown.h"
-#include "roadmap.h"
-#include "text.h"
+#include "base/markdown.h"
+#include "base/text.h"
+#include "learner/catalogue/roadmap.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
+#include "model/lesson.h"
+#include "model/lesson_commands.h"
 
 enum { WIDTH = 80, NOTE_ROWS = 11, PAGE_WIDTH = 76, PAGE_HEIGHT = 19 };
 

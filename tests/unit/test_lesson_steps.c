@@ -5,12 +5,12 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "guide.h"
-#include "lesson_steps.h"
-#include "lesson_view.h"
-#include "roadmap.h"
+#include "base/compare.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
+#include "model/lesson_steps.h"
 
 #include <cmocka.h>
 

@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "action.h"
+#include "input/action.h"
+#include "pictures/picture_layout.h"
 #include "golden.h"
-#include "picture_layout.h"
 
 static const char run_file[] = "levels-view.db";
 

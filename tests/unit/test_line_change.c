@@ -7,12 +7,12 @@
 
 #include <cmocka.h>
 
-#include "file_list.h"
-#include "files.h"
-#include "line_change.h"
-#include "locked_folder.h"
-#include "registry.h"
-#include "run_command.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/locked_folder.h"
+#include "judge/lab/registry.h"
+#include "quiz/line_change.h"
+#include "scenario/run_command.h"
 
 struct fixture {
 	struct arena arena;

@@ -12,8 +12,8 @@
 #include <malloc.h>
 #include <stdio.h>
 
-#include "link.h"
-#include "proto.h"
+#include "fabric/link.h"
+#include "trace/proto.h"
 
 enum { NODES = 5, ALL = 31, CALM_SEED = 42, MANY = 100000 };
 

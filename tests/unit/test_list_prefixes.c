@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "check_linear.h"
-#include "list_prefixes.h"
+#include "judge/check/check_linear.h"
+#include "judge/check/list_prefixes.h"
 
 enum { OPS = 9, KEYS = 2, CLIENTS = 3, SEEDS = 3000 };
 

@@ -2,8 +2,8 @@
  *
  * Random clients use a correct register, and in half of the histories one reply is then falsified. The live check sees
  * each history grow, as it does in a run: it is called many times, and a pending update has an unknown outcome. */
-#include "live_registers.h"
-#include "monitor_state.h"
+#include "judge/play/live/live_registers.h"
+#include "judge/play/live/monitor_state.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "machine_delay.h"
+#include "fabric/machine_delay.h"
 
 static void only_a_long_delay_from_outside_counts(void **state)
 {

@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "reachability.h"
+#include "trace/reachability.h"
 
 struct told {
 	struct lanes lanes;

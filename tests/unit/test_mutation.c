@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "message_mutator.h"
+#include "judge/search/message_mutator.h"
 
 #include <cmocka.h>
 

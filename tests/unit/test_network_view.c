@@ -7,12 +7,12 @@
 
 #include <cmocka.h>
 
-#include "action.h"
-#include "event_types.h"
-#include "palette.h"
-#include "diagram.h"
-#include "network.h"
-#include "picture.h"
+#include "input/action.h"
+#include "trace/event_types.h"
+#include "screen/palette.h"
+#include "views/diagram.h"
+#include "views/network.h"
+#include "screen/picture.h"
 
 static const char run_file[] = "network-view.db";
 

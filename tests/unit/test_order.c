@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "kit.h"
+#include "judge/play/kit.h"
 #include "teller.h"
 
 #include <cmocka.h>

@@ -11,11 +11,11 @@
 
 #include <cmocka.h>
 
-#include "action.h"
-#include "cluster_pictures.h"
-#include "dash.h"
-#include "overflow.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "input/action.h"
+#include "model/cluster_pictures.h"
+#include "model/dash.h"
+#include "screen/overflow.h"
 
 enum { LARGE_W = 320, LARGE_H = 200, WIDEST = 200, LINES = 24, TOKEN_MAX = 80, SET_SLOTS = 1 << 14 };
 enum { ELLIPSIS = 0x2026, ABOVE = 0x25b2, BELOW = 0x25bc, FRAME_LINE = 0x2500 };

@@ -6,12 +6,12 @@
 
 #include <cmocka.h>
 
-#include "event_types.h"
-#include "log_timestamp.h"
-#include "packet_capture.h"
-#include "packet_message.h"
-#include "packet_record.h"
-#include "rows.h"
+#include "docker/packet_capture.h"
+#include "trace/decode/packet_record.h"
+#include "trace/event_types.h"
+#include "trace/log_timestamp.h"
+#include "trace/packet_message.h"
+#include "trace/rows.h"
 
 enum { CLIENT_PORT = 40000, SERVER_PORT = 8000, SYN = 2, PSH_ACK = 0x18, ACK = 0x10 };
 

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "pass.h"
+#include "base/pass.h"
 
 static int open_files(void)
 {

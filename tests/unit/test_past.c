@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "past.h"
+#include "judge/play/past.h"
 #include "teller.h"
 
 #include <cmocka.h>

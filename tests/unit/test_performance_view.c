@@ -10,11 +10,11 @@
 
 #include <cmocka.h>
 
-#include "action.h"
-#include "call_origin.h"
+#include "input/action.h"
+#include "model/performance.h"
+#include "scenario/run_command.h"
+#include "trace/call_origin.h"
 #include "golden.h"
-#include "performance.h"
-#include "run_command.h"
 
 enum { STEP_MS = 4, COPY_MS = 1, LIMPING_MS = 4 * STEP_MS, REQUESTS = 500 };
 

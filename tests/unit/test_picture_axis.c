@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "picture_layout.h"
+#include "pictures/picture_layout.h"
 
 static struct {
 	struct drawing drawing;

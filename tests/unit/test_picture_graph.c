@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "graph.h"
+#include "pictures/graph.h"
 
 static struct {
 	struct drawing drawing;

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "points.h"
+#include "model/points.h"
 
 /* A run as a text: "c1 w 0 7" a write is called, "c1 ok" answered, "c2 r 0" "c2 = 7", "c2 none" no such key,
  * "c1 no" refused with error 11, "c3 cas 0 1 2", "c3 done", "c3 differs" error 22. Each line takes a millisecond. */

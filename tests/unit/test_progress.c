@@ -1,5 +1,5 @@
 /* The record of progress: what counts, and that many writers at a time lose nothing. */
-#include "progress.h"
+#include "learner/progress/progress.h"
 
 #include <setjmp.h>
 #include <sqlite3.h>
@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "files.h"
+#include "base/files.h"
 
 static const struct test echo_tests[] = {
 	{ .id = "one-node", .points = 30 },

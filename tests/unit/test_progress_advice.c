@@ -1,11 +1,11 @@
 /* Properties of what a learner is told next: the order of hints, the parts that are still ahead, and the calendar. */
 #include "model.h"
 
-#include "hint_topic.h"
-#include "ical.h"
-#include "later_part.h"
-#include "road.h"
-#include "store.h"
+#include "learner/progress/hint_topic.h"
+#include "learner/progress/ical.h"
+#include "learner/progress/later_part.h"
+#include "learner/progress/road.h"
+#include "trace/store/store.h"
 
 static struct workspace w;
 

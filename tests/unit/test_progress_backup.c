@@ -4,7 +4,7 @@
 
 #include "model.h"
 
-#include "progress.h"
+#include "learner/progress/progress.h"
 
 static bool fsync_fails;
 

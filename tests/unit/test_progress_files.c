@@ -6,12 +6,12 @@
 
 #include "model.h"
 
-#include "cmd.h"
-#include "db_file.h"
-#include "docker_sweep.h"
-#include "locked_folder.h"
-#include "road.h"
-#include "store.h"
+#include "base/locked_folder.h"
+#include "cli/command/cmd.h"
+#include "docker/docker_sweep.h"
+#include "learner/progress/road.h"
+#include "trace/store/db_file.h"
+#include "trace/store/store.h"
 
 extern const struct command cmd_reset, cmd_clean;
 

@@ -3,9 +3,9 @@
 
 #include "model.h"
 
-#include "next_commands.h"
-#include "plan.h"
-#include "standing.h"
+#include "learner/progress/next_commands.h"
+#include "learner/progress/plan.h"
+#include "learner/progress/standing.h"
 
 enum { LABS = 4, TESTS_MAX = 32, SEEDS = 3, REAL_TIME = SEEDS };
 #define STATE ".dlab"

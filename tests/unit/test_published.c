@@ -16,13 +16,13 @@
 
 #include "skip.h"
 
-#include "check.h"
-#include "check_kafka.h"
-#include "check_linear.h"
-#include "counter_sums.h"
-#include "files.h"
-#include "ops_file.h"
-#include "txn_model.h"
+#include "base/files.h"
+#include "judge/check/check.h"
+#include "judge/check/check_kafka.h"
+#include "judge/check/check_linear.h"
+#include "judge/check/counter_sums.h"
+#include "judge/check/ops_file.h"
+#include "judge/check/txn_model.h"
 
 /* --- reading a history --- */
 

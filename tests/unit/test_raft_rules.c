@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "parts/raft.h"
-#include "play.h" /* before cmocka.h, which has a macro of the name run_test */
+#include "judge/parts/raft.h"
+#include "judge/play/play.h" /* before cmocka.h, which has a macro of the name run_test */
 
 #include <cmocka.h>
 

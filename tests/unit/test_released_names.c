@@ -6,8 +6,8 @@
 #include <cmocka.h>
 #undef run_test /* cmocka has an old macro with the name of our function */
 
-#include "event.h"
-#include "jobs.h"
+#include "runner/jobs.h"
+#include "trace/event.h"
 
 static const char *json_name(const json_t *report, size_t i)
 {

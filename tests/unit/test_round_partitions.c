@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "byzantine.h"
+#include "judge/search/byzantine.h"
 #include "teller.h"
 
 #include <cmocka.h>

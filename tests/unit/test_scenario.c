@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "run_command.h"
-#include "scenario_test.h"
+#include "judge/play/scenario_test.h"
+#include "scenario/run_command.h"
 
 #define V "scenario: 1\n"
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "teller.h"
-#include "scene.h"
+#include "judge/play/scene.h"
 
 #include <cmocka.h>
 

@@ -3,11 +3,11 @@
 
 #include "model.h"
 
-#include "json.h"
-#include "semester.h"
-#include "likeness.h"
-#include "registry.h"
-#include "rubric.h"
+#include "base/json.h"
+#include "grade/score/semester.h"
+#include "grade/score/likeness.h"
+#include "judge/lab/registry.h"
+#include "grade/score/rubric.h"
 
 static bool is_near(double a, double b)
 {

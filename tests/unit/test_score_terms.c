@@ -8,9 +8,9 @@
 #include "golden.h"
 #include "model.h"
 
-#include "cmd.h"
-#include "look.h"
-#include "starter_kit.h"
+#include "cli/command/cmd.h"
+#include "grade/intake/starter_kit.h"
+#include "grade/score/look.h"
 
 extern const struct command cmd_grade;
 

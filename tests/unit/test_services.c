@@ -1,7 +1,7 @@
 /* The services keep what their names promise, and no more than that. */
-#include "json.h"
-#include "pages.h"
-#include "services.h"
+#include "base/json.h"
+#include "base/pages.h"
+#include "services/services.h"
 
 #include <setjmp.h>
 #include <stdio.h>

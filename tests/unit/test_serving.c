@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "parts/serving.h"
+#include "judge/parts/serving.h"
 #include "teller.h"
 
 #include <cmocka.h>

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sessions.h"
+#include "judge/rules/sessions.h"
 #include "teller.h"
 
 #include <cmocka.h>

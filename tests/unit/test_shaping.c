@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "shaping.h"
+#include "docker/shaping.h"
 
 static const char address[NODES_MAX][16] = { "10.0.0.1", "10.0.0.2", "10.0.0.3" };
 static const struct shaping everything = { .nft = true, .netem = true, .netem_doubles = true };

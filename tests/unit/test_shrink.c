@@ -4,11 +4,11 @@
 #include <stdlib.h>
 
 #include "../cli/lab_tally.c"
-#include "ddmin.h"
-#include "determinism.h"
-#include "jobs.h"
-#include "shrink.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/check/ddmin.h"
+#include "runner/determinism.h"
+#include "runner/jobs.h"
+#include "runner/reruns/shrink.h"
 
 /* After ours: cmocka has a macro run_test. */
 #include <setjmp.h>

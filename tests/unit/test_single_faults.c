@@ -7,10 +7,10 @@
 
 #include <cmocka.h>
 
-#include "canon.h"
-#include "compare.h"
-#include "message_fault.h"
-#include "route.h"
+#include "base/compare.h"
+#include "fabric/route.h"
+#include "trace/canon.h"
+#include "trace/message_fault.h"
 
 struct world {
 	struct lanes lanes;

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "fabric_sim.h"
-#include "route.h"
-#include "work_meter.h"
+#include "fabric/fabric_sim.h"
+#include "fabric/route.h"
+#include "trace/work_meter.h"
 
 /* --- sizes --- */
 

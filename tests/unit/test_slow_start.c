@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "slow_start.h"
+#include "process/slow_start.h"
 
 static void decides_by_where_the_time_went(void **state)
 {

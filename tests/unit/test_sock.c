@@ -1,7 +1,7 @@
 /* test_sock.c - connections of the harness against a peer in this very process: a listening socket and the kernel's
  * buffers are enough. The play is a fake one that keeps the sentences of the trace. */
-#include "play.h"
-#include "sock.h"
+#include "judge/play/play.h"
+#include "judge/play/sock.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

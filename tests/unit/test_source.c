@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "survey.h"
+#include "model/survey.h"
 
 enum { NODES = 3, EVENTS = 20000, JUMPS = 40 }; /* more events than the cache holds */
 

@@ -9,9 +9,9 @@
 #include <cmocka.h>
 #undef run_test /* run.h has a function of this name */
 
-#include "files.h"
-#include "scratch.h"
-#include "source_lines.h"
+#include "base/files.h"
+#include "base/scratch.h"
+#include "runner/reruns/source_lines.h"
 
 /* In the order of source_traps. The mistake is in the last line of `wrong`. */
 static const struct example {

@@ -5,8 +5,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "base.h"
-#include "start_plan.h"
+#include "base/base.h"
+#include "process/fast_start/start_plan.h"
 
 #define COMPILED .program = PROGRAM_OTHER
 #define PYTHON .program = PROGRAM_PYTHON

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "canon.h"
-#include "kit.h"
+#include "judge/play/kit.h"
+#include "trace/canon.h"
 #include "teller.h"
 
 #include <cmocka.h>

@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "message_fault.h"
-#include "strategy.h"
+#include "judge/search/strategy.h"
+#include "trace/message_fault.h"
 #include "teller.h"
 
 #include <cmocka.h>

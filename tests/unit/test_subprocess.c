@@ -1,5 +1,5 @@
 /* test_subprocess.c - what a started process inherits, and how a failure to start it is reported. */
-#include "subprocess.h"
+#include "base/subprocess.h"
 
 #include <errno.h>
 #include <fcntl.h>

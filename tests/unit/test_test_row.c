@@ -4,10 +4,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "kit.h"
-#include "needs.h"
-#include "phase.h"
-#include "registry.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/registry.h"
+#include "judge/play/kit.h"
+#include "judge/play/needs.h"
 
 #include <cmocka.h>
 

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "json.h"
-#include "text.h"
+#include "base/json.h"
+#include "base/text.h"
 
 #define shows(given, columns, ascii, expected) check_text(slice_of(given), columns, ascii, expected)
 

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "picture.h"
-#include "theme.h"
+#include "screen/picture.h"
+#include "screen/theme.h"
 
 /* Relative luminance, as WCAG 2 defines it. */
 static double luminance(uint32_t rgb)

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "timestamp.h"
+#include "grade/intake/timestamp.h"
 
 static void forms_of_one_time(void **state)
 {

@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "../../core/sdk/c/dlab_hmac.h"
-#include "traitor.h"
+#include "fabric/traitor.h"
+#include "sdk/c/dlab_hmac.h"
 
 #define CONFIG "{\"keys\":{\"n1\":\"Jefe\",\"n2\":\"elm\"}}"
 

@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "cluster_pictures.h"
-#include "dash.h"
-#include "view_board.h"
+#include "model/cluster_pictures.h"
+#include "model/dash.h"
+#include "views/view_board.h"
 
 enum { COLUMNS = 100, LINES = 28, SAMPLES = 300, NODES_MOST = 7 };
 #define RUN_FILE "true-picture.db"

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "check_txn.h"
-#include "txn_model.h"
+#include "judge/check/check_txn.h"
+#include "judge/check/txn_model.h"
 #include "txn_script.h"
 
 enum { SIZE = 120, CLIENTS = 5, STEPS = 4, ACTIVE_KEYS = 3, WRITES_PER_KEY = 8, KEYS = SIZE * STEPS };

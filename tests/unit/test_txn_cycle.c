@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "txn_graph.h"
+#include "judge/check/txn_graph.h"
 
 enum { TXNS = 9, WHYS = TXN_BY_TIME + 1 };
 

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "files.h"
-#include "txn_model.h"
+#include "base/files.h"
+#include "judge/check/txn_model.h"
 
 struct page {
 	const char *heading;          /* the first cell of the current table's header */

@@ -5,8 +5,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "counter_sums.h"
-#include "txn_model.h"
+#include "judge/check/counter_sums.h"
+#include "judge/check/txn_model.h"
 
 #define W(k, v) { .f = TXN_APPEND, .key = (k), .value = (v) }
 #define R(k, ...) { .f = TXN_READ, .key = (k), .list = (const int64_t[]){ __VA_ARGS__ }, \

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "kit.h"
+#include "judge/play/kit.h"
 #include "teller.h"
 
 #include <cmocka.h>

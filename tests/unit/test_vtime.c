@@ -2,7 +2,7 @@
  *
  * Each program is a function of this file: the test starts itself with the program's name. What it prints follows from
  * what the calls mean, so it is the same with every seed; a few are meant to differ. */
-#include "vtime.h"
+#include "vtime/vtime.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -33,7 +33,7 @@
 
 #include <cmocka.h>
 
-#include "ticks.h"
+#include "vtime/ticks.h"
 
 /* --- what the programs use --- */
 

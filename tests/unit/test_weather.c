@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "judge/play/faults/weather.h"
 #include "teller.h"
-#include "weather.h"
 
 #include <cmocka.h>
 

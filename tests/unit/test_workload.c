@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "play.h" /* before cmocka.h, which has a macro of the name run_test */
+#include "judge/play/play.h" /* before cmocka.h, which has a macro of the name run_test */
 
 #include <cmocka.h>
 

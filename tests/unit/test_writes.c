@@ -1,7 +1,7 @@
 /* test_writes.c - what a node wrote in one step, and a death between two of its files. */
-#include "files.h"
-#include "guard.h"
-#include "writes.h"
+#include "base/files.h"
+#include "process/guard.h"
+#include "process/writes.h"
 
 #include <fcntl.h>
 #include <setjmp.h>

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "check_txn.h"
+#include "judge/check/check_txn.h"
 
 enum { TXNS = 8, MICROS = 6, LISTED = 16 };
 

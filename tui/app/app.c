@@ -10,18 +10,18 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "action.h"
-#include "cmd.h"
-#include "demo_cluster.h"
-#include "lesson.h"
+#include "base/out_of_memory.h"
+#include "base/subprocess.h"
+#include "cli/command/cmd.h"
+#include "demos/demo_cluster.h"
+#include "export/runfile.h"
+#include "input/action.h"
+#include "judge/play/live/scenario_files.h"
+#include "model/lesson.h"
+#include "session/pod_shell.h"
+#include "trace/rows.h"
 #include "live_control.h"
-#include "out_of_memory.h"
-#include "pod_shell.h"
 #include "presenter.h"
-#include "rows.h"
-#include "runfile.h"
-#include "scenario_files.h"
-#include "subprocess.h"
 
 enum { FRAME_MS = 34, WAITING_MS = 100 };
 

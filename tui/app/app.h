@@ -2,10 +2,10 @@
 #ifndef DLAB_APP_H
 #define DLAB_APP_H
 
-#include "dash.h"
-#include "demo.h"
-#include "term.h"
-#include "test_process.h"
+#include "demos/demo.h"
+#include "learner/study/test_process.h"
+#include "model/dash.h"
+#include "screen/term.h"
 
 /* True when stdin and stdout are a terminal that more than lines can be drawn on. */
 bool app_can_draw(void);

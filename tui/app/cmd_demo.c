@@ -5,20 +5,20 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/files.h"
+#include "base/sdk_version.h"
+#include "base/text.h"
+#include "cli/command/cmd.h"
+#include "demos/demo_attack.h"
+#include "demos/demo_place.h"
+#include "demos/demo_session.h"
+#include "judge/play/live/scenario_files.h"
+#include "model/live.h"
+#include "screen/theme.h"
+#include "serve/serve_options.h"
 #include "app.h"
-#include "cmd.h"
-#include "demo_attack.h"
-#include "demo_place.h"
-#include "demo_session.h"
 #include "demo_transcript.h"
-#include "files.h"
-#include "live.h"
 #include "record.h"
-#include "scenario_files.h"
-#include "sdk_version.h"
-#include "serve_options.h"
-#include "text.h"
-#include "theme.h"
 
 extern const struct command cmd_demo;
 

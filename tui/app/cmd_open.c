@@ -4,14 +4,14 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "action.h"
+#include "cli/command/cmd.h"
+#include "cli/tool/doctor_trials.h"
+#include "export/runfile.h"
+#include "input/action.h"
+#include "learner/catalogue/catalogue.h"
+#include "screen/term.h"
+#include "screen/theme.h"
 #include "app.h"
-#include "catalogue.h"
-#include "cmd.h"
-#include "doctor_trials.h"
-#include "runfile.h"
-#include "term.h"
-#include "theme.h"
 
 extern const struct command cmd_open;
 

@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "cmd.h"
-#include "course_view.h"
-#include "share_link.h"
-#include "site.h"
-#include "workspace.h"
-#include "workspace_course.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "course/course_view.h"
+#include "course/workspace_course.h"
+#include "serve/share_link.h"
+#include "site/site.h"
 
 extern const struct command cmd_site;
 

@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "node_steps.h"
-#include "scenario.h"
-#include "write_confinement.h"
+#include "base/write_confinement.h"
+#include "scenario/scenario.h"
+#include "trace/node_steps.h"
 
 static int check_run(const char *path, struct err *e)
 {

@@ -5,16 +5,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "attack.h"
-#include "demo_clock.h"
-#include "demo_frames.h"
-#include "demo_place.h"
-#include "live_report.h"
-#include "node_steps.h"
-#include "performance.h"
-#include "rows.h"
-#include "run_command.h"
-#include "text.h"
+#include "base/text.h"
+#include "demos/demo_clock.h"
+#include "demos/demo_frames.h"
+#include "demos/demo_place.h"
+#include "model/performance.h"
+#include "scenario/run_command.h"
+#include "session/attack.h"
+#include "trace/node_steps.h"
+#include "trace/rows.h"
+#include "verdict/live_report.h"
 
 enum { WIDTH = 160 };
 

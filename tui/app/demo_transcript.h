@@ -5,7 +5,7 @@
 #ifndef DLAB_DEMO_TRANSCRIPT_H
 #define DLAB_DEMO_TRANSCRIPT_H
 
-#include "demo_session.h"
+#include "demos/demo_session.h"
 
 /* Plays and finishes the session. Returns what session_finish does. */
 int transcript_of_session(struct demo_session *, bool automatic, struct err *);

@@ -4,19 +4,19 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "demo_clock.h"
-#include "demo_frames.h"
-#include "demo_place.h"
-#include "demo_session.h"
-#include "file_list.h"
-#include "http_server.h"
-#include "injection.h"
-#include "own_cluster.h"
-#include "own_code.h"
-#include "server_lab.h"
-#include "share_link.h"
-#include "sharing.h"
-#include "shorten.h"
+#include "base/file_list.h"
+#include "base/shorten.h"
+#include "demos/demo_clock.h"
+#include "demos/demo_frames.h"
+#include "demos/demo_place.h"
+#include "demos/demo_session.h"
+#include "judge/folder/server_lab.h"
+#include "model/injection.h"
+#include "model/own_cluster.h"
+#include "model/own_code.h"
+#include "model/sharing.h"
+#include "serve/http_server.h"
+#include "serve/share_link.h"
 
 enum { FORK_LIMIT_MS = 120000, COMMAND_LIMIT_MS = 5000, FRAME_WAIT_MS = 10, QUIET_START_MS = 500, ADVANCE_MAX_S = 60 };
 

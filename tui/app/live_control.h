@@ -6,10 +6,10 @@
 #ifndef DLAB_LIVE_CONTROL_H
 #define DLAB_LIVE_CONTROL_H
 
-#include "locked_folder.h"
+#include "base/locked_folder.h"
+#include "scenario/scenario_save.h"
 #include "presenter.h"
 #include "puzzle.h"
-#include "scenario_save.h"
 
 /* The caller sets the first four members, all borrowed. The others start as zero, and are owned. */
 struct live_control {

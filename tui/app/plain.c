@@ -2,13 +2,13 @@
 #include <poll.h>
 #include <stdio.h>
 
-#include "advice.h"
+#include "base/text.h"
+#include "cli/command/cmd.h"
+#include "trace/rows.h"
+#include "verdict/advice.h"
+#include "verdict/explanation.h"
+#include "verdict/live_report.h"
 #include "app.h"
-#include "cmd.h"
-#include "explanation.h"
-#include "live_report.h"
-#include "rows.h"
-#include "text.h"
 
 enum { LOOK_MS = 100 };
 

@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "demo_clock.h"
-#include "demo_frames.h"
-#include "demo_place.h"
+#include "demos/demo_clock.h"
+#include "demos/demo_frames.h"
+#include "demos/demo_place.h"
 
 enum { WORK_MS = 30 }; /* between two frames */
 

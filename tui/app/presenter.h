@@ -6,11 +6,11 @@
 #ifndef DLAB_PRESENTER_H
 #define DLAB_PRESENTER_H
 
-#include "branch.h"
-#include "demo_playback.h"
-#include "live.h"
-#include "scenario_files.h"
-#include "slow_motion.h"
+#include "demos/branch.h"
+#include "demos/demo_playback.h"
+#include "judge/play/live/scenario_files.h"
+#include "model/live.h"
+#include "model/slow_motion.h"
 
 /* What the screen showed when a branch began. */
 struct departure {

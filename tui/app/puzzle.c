@@ -5,13 +5,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "demo_attack.h"
-#include "demo_cluster.h"
-#include "exit_status.h"
-#include "failure_screen.h"
-#include "injection.h"
+#include "base/exit_status.h"
+#include "demos/demo_attack.h"
+#include "demos/demo_cluster.h"
+#include "judge/play/live/scenario_files.h"
+#include "model/failure_screen.h"
+#include "model/injection.h"
 #include "live_control.h"
-#include "scenario_files.h"
 
 enum { REPLAY_MOST_S = 10, AFTERMATH_MS = 1000, TURN_MS = 2000 };
 

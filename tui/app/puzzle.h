@@ -9,8 +9,8 @@
 #ifndef DLAB_PUZZLE_H
 #define DLAB_PUZZLE_H
 
-#include "attack.h"
-#include "demo.h"
+#include "demos/demo.h"
+#include "session/attack.h"
 
 struct live_control;
 

@@ -4,13 +4,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/file_list.h"
+#include "demos/demo_frames.h"
+#include "demos/demo_page.h"
+#include "screen/picture.h"
+#include "trace/rows.h"
+#include "trace/store/store_meta.h"
 #include "app.h"
-#include "demo_frames.h"
-#include "demo_page.h"
-#include "file_list.h"
-#include "picture.h"
-#include "rows.h"
-#include "store_meta.h"
 
 enum { FRAME_MS = 100, FRAMES_MAX = 6000 };
 enum { BORDER_ROWS = 4 }; /* of a screen, which a page replaces with text */

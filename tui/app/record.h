@@ -2,7 +2,7 @@
 #ifndef DLAB_RECORD_H
 #define DLAB_RECORD_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct record_spec {
 	/* *.html: a web page. *.svg: an animation. *.db: the run. Otherwise text, a screen per step; "-" is stdout */

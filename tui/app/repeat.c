@@ -1,11 +1,11 @@
 #include "live_control.h"
 
-#include "code_findings.h"
-#include "demo_clock.h"
-#include "injection.h"
-#include "own_cluster.h"
-#include "own_code.h"
-#include "typed_command.h"
+#include "demos/demo_clock.h"
+#include "model/injection.h"
+#include "model/own_cluster.h"
+#include "model/own_code.h"
+#include "session/typed_command.h"
+#include "verdict/code_findings.h"
 
 enum { FRAME_WAIT_MS = 30, REAL_GAP_MOST_S = 5 };
 

@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 
-#include "node_settings.h"
-#include "quiz.h"
-#include "runfile.h"
-#include "save_replay.h"
-#include "serve_options.h"
+#include "export/runfile.h"
+#include "quiz/quiz.h"
+#include "scenario/node_settings.h"
+#include "serve/serve_options.h"
+#include "session/save_replay.h"
 
 static int save_events(struct source *s, struct recording *r, const char *path, struct err *e)
 {

@@ -2,13 +2,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "action.h"
+#include "base/file_list.h"
+#include "cli/command/cmd.h"
+#include "input/action.h"
+#include "model/lesson.h"
+#include "screen/picture.h"
+#include "trace/rows.h"
 #include "app.h"
-#include "cmd.h"
-#include "file_list.h"
-#include "lesson.h"
-#include "picture.h"
-#include "rows.h"
 
 int still_save(const char *path, const struct buf *b, struct err *e)
 {

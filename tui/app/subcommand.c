@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "subprocess.h"
+#include "base/subprocess.h"
 
 /* Otherwise the dashboard would cover the command's last lines. */
 static void wait_for_enter(void)

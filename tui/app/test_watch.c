@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "cmd.h"
-#include "files.h"
-#include "runfile.h"
+#include "base/files.h"
+#include "cli/command/cmd.h"
+#include "export/runfile.h"
 
 enum { RUN_EVERY_MS = 500 };
 

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "message_fault.h"
-#include "run_command.h"
-#include "text.h"
+#include "base/text.h"
+#include "scenario/run_command.h"
+#include "trace/message_fault.h"
 
 enum { NAMED_COLUMNS = 90 };
 

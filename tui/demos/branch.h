@@ -3,9 +3,9 @@
 #ifndef DLAB_BRANCH_H
 #define DLAB_BRANCH_H
 
-#include "demo_script.h"
-#include "scenario.h"
-#include "source.h"
+#include "model/source.h"
+#include "scenario/scenario.h"
+#include "trace/demo_script.h"
 
 /* --- waiting_fault.c: follows a lose, hold or late from the user, which does nothing until a matching message is
  * sent --- */

@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
+#include "scenario/run_command.h"
+#include "session/fault_refusal.h"
 #include "demo_frames.h"
-#include "fault_refusal.h"
-#include "run_command.h"
 
 enum { LATE_MS = 3000, EFFECT_MS = 200 };
 

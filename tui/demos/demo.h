@@ -10,8 +10,8 @@
 #ifndef DLAB_DEMO_H
 #define DLAB_DEMO_H
 
+#include "trace/demo_script.h"
 #include "demo_facts.h"
-#include "demo_script.h"
 
 /* --- demo_marks.c: the claims that a demo makes about its replies: a scenario's `subject:`, `claim:` and
  * `wrong:` --- */

@@ -1,8 +1,8 @@
 #include "demo_attack.h"
 
+#include "scenario/scenario_save.h"
+#include "scenario/scenario_variables.h"
 #include "demo_cluster.h"
-#include "scenario_save.h"
-#include "scenario_variables.h"
 
 /* At their exact times, and up to the present. */
 static int print_commands_of_run(struct buf *out, const struct scenario *s, struct source *source, struct err *e)

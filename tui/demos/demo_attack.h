@@ -2,8 +2,8 @@
 #ifndef DLAB_DEMO_ATTACK_H
 #define DLAB_DEMO_ATTACK_H
 
-#include "attack.h"
-#include "source.h"
+#include "model/source.h"
+#include "session/attack.h"
 
 int demo_judge_attack(const struct scenario *puzzle, struct source *, struct attack_result *, struct err *);
 /* Appends the commands of a step as a player would type them, separated by semicolons. */

@@ -6,8 +6,8 @@
 #ifndef DLAB_DEMO_CLOCK_H
 #define DLAB_DEMO_CLOCK_H
 
+#include "model/live.h"
 #include "demo.h"
-#include "live.h"
 
 /* Lets the run advance to the demo's next look, unless it has been told so already. */
 void demo_grant_time(struct demo_run *, struct live *);

@@ -3,19 +3,19 @@
 #include <libgen.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "fault_refusal.h"
-#include "files.h"
-#include "lab_folder.h"
-#include "lab_search.h"
-#include "lesson_files.h"
-#include "reference.h"
-#include "run_command.h"
-#include "scenario_test.h"
-#include "server_lab.h"
-#include "workspace.h"
-#include "workspace_course.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "course/workspace_course.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/folder/server_lab.h"
+#include "judge/play/scenario_test.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/lab_search.h"
+#include "learner/workspace/reference.h"
+#include "scenario/lesson_files.h"
+#include "scenario/run_command.h"
+#include "session/fault_refusal.h"
 
 /* Takes the word. */
 static void add_word(struct demo_cluster *c, char *word)

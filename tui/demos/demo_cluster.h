@@ -2,7 +2,7 @@
 #ifndef DLAB_DEMO_CLUSTER_H
 #define DLAB_DEMO_CLUSTER_H
 
-#include "scenario.h"
+#include "scenario/scenario.h"
 
 struct demo_cluster {
 	char **words; /* owned; the arguments of `dlab run`, ended by NULL */

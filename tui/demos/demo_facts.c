@@ -3,12 +3,12 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "call_origin.h"
-#include "canon.h"
-#include "lab_terms.h"
-#include "proto.h"
-#include "run_command.h"
-#include "socket_reply.h"
+#include "scenario/run_command.h"
+#include "scenario/socket_reply.h"
+#include "trace/call_origin.h"
+#include "trace/canon.h"
+#include "trace/lab_terms.h"
+#include "trace/proto.h"
 
 void facts_init(struct demo_facts *f, const struct lanes *lanes)
 {

@@ -2,11 +2,11 @@
 #ifndef DLAB_DEMO_FACTS_H
 #define DLAB_DEMO_FACTS_H
 
-#include "board.h"
-#include "performance.h"
-#include "scenario.h"
-#include "scenario_variables.h"
-#include "source.h"
+#include "model/performance.h"
+#include "model/source.h"
+#include "scenario/scenario.h"
+#include "scenario/scenario_variables.h"
+#include "trace/board.h"
 
 /* --- demo_messages.c: the messages that the nodes of a demo have sent, for the conditions `sent` and `flying` --- */
 struct demo_message {

@@ -3,9 +3,9 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "screen/picture.h"
+#include "views/draw.h"
 #include "demo_frames.h"
-#include "draw.h"
-#include "picture.h"
 
 enum { FRAME_MS = 100, PLAY_MS_MAX = 10000, STEP_FRAMES_MAX = 40, FILM_FRAMES = 400 };
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_DEMO_FRAMES_H
 #define DLAB_DEMO_FRAMES_H
 
-#include "dash.h"
-#include "demo_script.h"
+#include "model/dash.h"
+#include "trace/demo_script.h"
 
 #define DEMO_GATE_KEYS "Press PgDn or Right."
 #define DEMO_THE_END "The end. Explore the run, or press q to quit."

@@ -1,6 +1,6 @@
 #include "demo.h"
 
-#include "run_command.h"
+#include "scenario/run_command.h"
 
 static const char *expanded(const struct scenario *s, const char *text, const struct variables *v, struct arena *arena)
 {

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
+#include "export/export_player.h"
 #include "demo_frames.h"
-#include "export_player.h"
 #include "slides.h"
 
 enum { NARROW_COLUMNS = MIN_W, NARROW_ROWS = 26 };

@@ -4,8 +4,8 @@
 #ifndef DLAB_DEMO_PAGE_H
 #define DLAB_DEMO_PAGE_H
 
-#include "dash.h"
-#include "demo_script.h"
+#include "model/dash.h"
+#include "trace/demo_script.h"
 
 enum { DEMO_PAGE_COLUMNS = 100, DEMO_PAGE_ROWS = 26 }; /* the default size of the picture */
 

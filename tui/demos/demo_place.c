@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "quiz.h"
-#include "scratch.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/scratch.h"
+#include "base/workspace.h"
+#include "quiz/quiz.h"
 
 enum { NOTES_MAX = 1 << 16 };
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_DEMO_PLACE_H
 #define DLAB_DEMO_PLACE_H
 
-#include "dash.h"
-#include "locked_folder.h"
+#include "base/locked_folder.h"
+#include "model/dash.h"
 
 /* A failure is none of the audience's business: the demo goes on. */
 void demo_place_write(const struct narration *, const char *notes);

@@ -2,7 +2,7 @@
 #ifndef DLAB_DEMO_PLAYBACK_H
 #define DLAB_DEMO_PLAYBACK_H
 
-#include "dash.h"
+#include "model/dash.h"
 #include "demo.h"
 
 /* --- replayer.c: plays a recorded demo in the dashboard, with the keys of a live one --- */

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cmd.h"
+#include "cli/command/cmd.h"
+#include "model/excerpt.h"
+#include "trace/store/store_meta.h"
 #include "demo.h"
 #include "demo_clock.h"
 #include "demo_place.h"
-#include "excerpt.h"
-#include "store_meta.h"
 
 enum { REAL_TIME_LOOK_MS = 10 };
 

@@ -2,10 +2,10 @@
 #ifndef DLAB_DEMO_SESSION_H
 #define DLAB_DEMO_SESSION_H
 
+#include "base/locked_folder.h"
+#include "model/live.h"
 #include "demo.h"
 #include "demo_cluster.h"
-#include "live.h"
-#include "locked_folder.h"
 
 struct demo_session {
 	struct demo_run run;

@@ -1,6 +1,6 @@
 #include "branch.h"
 
-#include "run_command.h"
+#include "scenario/run_command.h"
 
 /* The run before the branch. */
 struct origin {

@@ -1,7 +1,7 @@
 #include "branch.h"
 
-#include "message_fault.h"
-#include "run_command.h"
+#include "scenario/run_command.h"
+#include "trace/message_fault.h"
 
 /* A late also holds what was already in flight. In real time, that is delivered a little after the fault has ended. */
 enum { DELIVERY_MS = 100 };

@@ -2,8 +2,8 @@
 #ifndef DLAB_ACTION_H
 #define DLAB_ACTION_H
 
-#include "dash.h"
-#include "key.h"
+#include "model/dash.h"
+#include "screen/key.h"
 
 enum { ACTION_KEYS = 3 };
 

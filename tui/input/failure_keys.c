@@ -1,6 +1,6 @@
 #include "key_actions.h"
 
-#include "failure_screen.h"
+#include "model/failure_screen.h"
 
 /* The key of a page also leaves it. */
 static void turn_to(struct dash *d, enum failure_page page)

@@ -1,8 +1,8 @@
 #include "guide_keys.h"
 
-#include "compare.h"
-#include "lesson.h"
-#include "lesson_view.h"
+#include "base/compare.h"
+#include "learner/lessons/lesson_view.h"
+#include "model/lesson.h"
 
 enum { CONTEXT_LINES = 2 };
 

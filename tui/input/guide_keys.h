@@ -2,7 +2,7 @@
 #ifndef DLAB_GUIDE_KEYS_H
 #define DLAB_GUIDE_KEYS_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 /* --- guide_find.c: searches the guide that the dashboard shows. Case, styles and line breaks are ignored, and the
  * folds open if they contain a match --- */

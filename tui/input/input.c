@@ -2,16 +2,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "judge/play/live/request_examples.h"
+#include "learner/catalogue/catalogue.h"
+#include "model/injection.h"
+#include "model/lesson.h"
+#include "model/sharing.h"
+#include "scenario/run_command.h"
+#include "session/typed_command.h"
 #include "action.h"
-#include "catalogue.h"
-#include "injection.h"
-#include "lesson.h"
 #include "menu.h"
 #include "prompt.h"
-#include "request_examples.h"
-#include "run_command.h"
-#include "sharing.h"
-#include "typed_command.h"
 
 /* --- commands --- */
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_KEY_ACTIONS_H
 #define DLAB_KEY_ACTIONS_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 /* --- failure_keys.c: the keys of a failure's screen (failure_screen.h), for the table of actions --- */
 void failure_key_rule(struct dash *, const char *arg);

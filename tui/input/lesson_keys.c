@@ -1,15 +1,15 @@
 /* lesson_keys.c - what the keys of the lesson screen do. */
 #include <stdio.h>
 
-#include "guide.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
+#include "learner/progress/hint_topic.h"
+#include "learner/study/study.h"
+#include "learner/study/study_programs.h"
+#include "model/lesson.h"
+#include "model/lesson_commands.h"
+#include "screen/key.h"
 #include "guide_keys.h"
-#include "hint_topic.h"
-#include "key.h"
-#include "lesson.h"
-#include "lesson_commands.h"
-#include "lesson_view.h"
-#include "study.h"
-#include "study_programs.h"
 
 enum { ANSWER_ROOM = 6 }; /* lines to show below a question */
 

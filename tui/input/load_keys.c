@@ -1,9 +1,9 @@
 #include "key_actions.h"
 
-#include "call_origin.h"
-#include "compare.h"
-#include "injection.h"
-#include "run_command.h"
+#include "base/compare.h"
+#include "model/injection.h"
+#include "scenario/run_command.h"
+#include "trace/call_origin.h"
 
 struct current_load {
 	int size;             /* the N of `load N` or `load N/s`; otherwise 0 */

@@ -2,17 +2,17 @@
 
 #include <stdio.h>
 
+#include "base/shorten.h"
+#include "judge/lab/calls.h"
+#include "judge/play/live/request_examples.h"
+#include "model/injection.h"
+#include "model/sharing.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario.h"
+#include "session/session_state.h"
+#include "session/typed_command.h"
 #include "action.h"
-#include "calls.h"
-#include "injection.h"
 #include "prompt.h"
-#include "request_examples.h"
-#include "run_command.h"
-#include "scenario.h"
-#include "session_state.h"
-#include "sharing.h"
-#include "shorten.h"
-#include "typed_command.h"
 
 enum { TIMERS_OFFERED = 3 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_MENU_H
 #define DLAB_MENU_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 void menu_open_node(struct dash *);
 /* The link from the selected node to a lane; with LANE_NONE, to the next node. */

@@ -1,7 +1,7 @@
 /* mouse.c - what a click does. Views say what is where with grid_spot. */
+#include "model/injection.h"
+#include "model/list.h"
 #include "action.h"
-#include "injection.h"
-#include "list.h"
 #include "menu.h"
 
 /* The row of the current view that shows an event; 0 if there is none. */

@@ -1,9 +1,9 @@
 /* own_cluster_keys.c - starts the learner's own cluster, and carries out its experiment's actions. */
 #include <stdlib.h>
 
+#include "model/lesson.h"
+#include "model/own_code.h"
 #include "action.h"
-#include "lesson.h"
-#include "own_code.h"
 
 enum { WORDS_MAX = 12, USUAL_LATENCY_MS = 20 };
 

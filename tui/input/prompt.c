@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "key.h"
-#include "shorten.h"
-#include "text.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "screen/key.h"
 
 #define CONTROL(letter) ((letter) & 0x1f)
 

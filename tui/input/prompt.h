@@ -5,7 +5,7 @@
 #ifndef DLAB_PROMPT_H
 #define DLAB_PROMPT_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 void prompt_open(struct dash *, enum prompt_kind, const char *text);
 /* Any key but Enter and Esc. */

@@ -1,11 +1,11 @@
 #include "prompt.h"
 
+#include "judge/lab/calls.h"
+#include "judge/play/live/request_examples.h"
+#include "model/injection.h"
+#include "scenario/run_command.h"
+#include "session/typed_command.h"
 #include "action.h"
-#include "calls.h"
-#include "injection.h"
-#include "request_examples.h"
-#include "run_command.h"
-#include "typed_command.h"
 
 struct matches {
 	const char *prefix;

@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "event_stacks.h"
-#include "failure_screen.h"
-#include "list.h"
-#include "own_code.h"
-#include "study_programs.h"
-#include "verdict_text.h"
+#include "learner/study/study_programs.h"
+#include "model/event_stacks.h"
+#include "model/failure_screen.h"
+#include "model/list.h"
+#include "model/own_code.h"
+#include "verdict/verdict_text.h"
 
 /* A request or a timer has no stack, so it stands for its handler's first action. */
 static bool find_place(struct dash *d, uint64_t seq, struct stack_frame *place)

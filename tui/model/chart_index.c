@@ -1,7 +1,7 @@
 #include "snapshot_index.h"
 
-#include "observer.h"
-#include "run_picture.h"
+#include "judge/lab/run_picture.h"
+#include "trace/observer.h"
 
 enum { AHEAD_MAX = 8192, BYTES_MAX = 12 << 20 };
 

@@ -2,11 +2,11 @@
  * closes it again. */
 #include <stdlib.h>
 
-#include "compare.h"
-#include "guide.h"
-#include "hint_topic.h"
+#include "base/compare.h"
+#include "judge/lab/registry.h"
+#include "learner/lessons/guide.h"
+#include "learner/progress/hint_topic.h"
 #include "lesson.h"
-#include "registry.h"
 
 enum { FIRST_CLOSED_STAGE = 3 };
 

@@ -1,7 +1,7 @@
 #include "cluster_pictures.h"
 
+#include "trace/observer.h"
 #include "lesson.h"
-#include "observer.h"
 #include "performance.h"
 
 static int index_of(const struct cluster_pictures *list, enum cluster_picture picture)

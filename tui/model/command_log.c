@@ -1,6 +1,6 @@
 #include "list.h"
 
-#include "run_command.h"
+#include "scenario/run_command.h"
 
 /* A semicolon of the script itself is followed by a space or by the end of its line. */
 static bool ends_line(struct slice s, size_t i)

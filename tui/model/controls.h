@@ -2,7 +2,7 @@
 #ifndef DLAB_CONTROLS_H
 #define DLAB_CONTROLS_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { PROMPT_MAX = 240, MENU_ITEMS = 48, MENU_LABEL = 120, HISTORY_LINES = 100 };
 

@@ -3,20 +3,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "demo_script.h"
+#include "base/files.h"
+#include "base/markdown.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/lessons/lesson_view.h"
+#include "scenario/scenario.h"
+#include "trace/demo_script.h"
+#include "trace/node_steps.h"
+#include "trace/rows.h"
 #include "failure_screen.h"
-#include "files.h"
 #include "lesson.h"
-#include "lesson_view.h"
 #include "list.h"
-#include "markdown.h"
-#include "node_steps.h"
-#include "rows.h"
-#include "scenario.h"
-#include "shorten.h"
-#include "text.h"
-#include "workspace.h"
 
 enum { SURVEY_SLICE_MS = 20, REPEAT_LOOK_BACK = 512, ACTIVITY_LOOK_BACK = 4096 };
 

@@ -8,13 +8,13 @@
 #ifndef DLAB_DASH_H
 #define DLAB_DASH_H
 
+#include "scenario/label_list.h"
+#include "screen/grid.h"
+#include "trace/demo_script.h"
+#include "verdict/explanation.h"
 #include "controls.h"
-#include "demo_script.h"
-#include "explanation.h"
 #include "filter.h"
-#include "grid.h"
 #include "home.h"
-#include "label_list.h"
 #include "points.h"
 #include "survey.h"
 

@@ -1,6 +1,6 @@
 #include "event_stacks.h"
 
-#include "node_steps.h"
+#include "trace/node_steps.h"
 
 enum { LOOK_AHEAD = 256 };
 

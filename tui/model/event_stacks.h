@@ -3,7 +3,7 @@
 #ifndef DLAB_EVENT_STACKS_H
 #define DLAB_EVENT_STACKS_H
 
-#include "call_stacks.h"
+#include "trace/call_stacks.h"
 #include "source.h"
 
 /* The run's table; or NULL. It is added shortly after the run has ended. */

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "moment.h"
-#include "rows.h"
-#include "run_command.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "scenario/run_command.h"
+#include "trace/moment.h"
+#include "trace/rows.h"
 #include "traffic.h"
 
 enum { TEXT_ROOM = 256, CELL_LOOK_BACK = 256 };

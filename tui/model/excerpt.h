@@ -4,7 +4,7 @@
 #ifndef DLAB_EXCERPT_H
 #define DLAB_EXCERPT_H
 
-#include "label_list.h"
+#include "scenario/label_list.h"
 #include "source.h"
 
 enum { EXCERPT_EVENTS = 4096, EXCERPT_LABEL = PACKET_LABEL_SIZE, EXCERPT_TONES = 32 };

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "run_command.h"
-#include "scenario_syntax.h"
+#include "base/files.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_syntax.h"
 
 enum { FILE_MAX = 1 << 16 };
 

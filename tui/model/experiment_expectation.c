@@ -2,9 +2,9 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "base/slice_split.h"
+#include "scenario/run_command.h"
 #include "experiment.h"
-#include "run_command.h"
-#include "slice_split.h"
 
 bool mentions_word(struct slice text, struct slice word)
 {

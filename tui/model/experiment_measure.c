@@ -3,11 +3,11 @@
 
 #include <stdlib.h>
 
-#include "call_origin.h"
-#include "field.h"
-#include "lab_terms.h"
-#include "proto.h"
-#include "run_command.h"
+#include "scenario/run_command.h"
+#include "trace/call_origin.h"
+#include "trace/field.h"
+#include "trace/lab_terms.h"
+#include "trace/proto.h"
 
 #define KIND(name) (UINT64_C(1) << EVENT_##name)
 

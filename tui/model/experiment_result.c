@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
+#include "base/shorten.h"
+#include "scenario/run_command.h"
 #include "lesson.h"
-#include "run_command.h"
-#include "shorten.h"
 
 enum { COMMANDS_MS = 20 }; /* the time that an action's commands may add to its length */
 

@@ -1,8 +1,8 @@
 #include "failure_screen.h"
 
-#include "lesson_rules.h"
-#include "lesson_view.h"
-#include "observer.h"
+#include "learner/lessons/lesson_rules.h"
+#include "learner/lessons/lesson_view.h"
+#include "trace/observer.h"
 
 bool failure_is_open(const struct dash *d)
 {

@@ -4,7 +4,7 @@
 #ifndef DLAB_FAILURE_SCREEN_H
 #define DLAB_FAILURE_SCREEN_H
 
-#include "claim_table.h"
+#include "verdict/claim_table.h"
 #include "dash.h"
 
 /* Values of dash.pane. */

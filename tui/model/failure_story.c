@@ -1,7 +1,7 @@
 #include "failure_screen.h"
 
-#include "advice.h"
-#include "code_findings.h"
+#include "verdict/advice.h"
+#include "verdict/code_findings.h"
 
 /* One item for each line, so that a long field can be scrolled through. */
 static void add_field(void *items, const char *label, const char *text)

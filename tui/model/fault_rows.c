@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "reachability.h"
-#include "sorted_search.h"
+#include "base/compare.h"
+#include "base/sorted_search.h"
+#include "trace/reachability.h"
 
 enum { LISTED_MAX = 200 };
 

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "course_view.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "course/course_view.h"
 
 /* NULL where nothing was done yet. With a home, also reads its next step and its latest failure. */
 static struct progress *progress_here(struct home *h)

@@ -4,10 +4,10 @@
 
 #include <limits.h>
 
-#include "next_commands.h"
-#include "standing.h"
-#include "style.h"
-#include "test_events.h"
+#include "base/style.h"
+#include "learner/progress/next_commands.h"
+#include "learner/progress/standing.h"
+#include "runner/test_events.h"
 
 /* --- latest_failure.c: the workspace's most recent test failure that no later run has cleared --- */
 struct latest_failure {

@@ -2,15 +2,15 @@
 
 #include <stdio.h>
 
-#include "calls.h"
-#include "catalogue.h"
-#include "fault_effect.h"
+#include "judge/folder/server_lab.h"
+#include "judge/lab/calls.h"
+#include "judge/play/live/request_examples.h"
+#include "learner/catalogue/catalogue.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario.h"
+#include "session/fault_effect.h"
+#include "session/typed_command.h"
 #include "own_code.h"
-#include "request_examples.h"
-#include "run_command.h"
-#include "scenario.h"
-#include "server_lab.h"
-#include "typed_command.h"
 
 enum { RECORDING_LAG_MS = 1500 };
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_INJECTION_H
 #define DLAB_INJECTION_H
 
+#include "judge/play/live/run_state.h"
 #include "dash.h"
-#include "run_state.h"
 
 /* Whether the open run is live, or can be forked. */
 bool inject_is_possible(struct dash *);

@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "advice.h"
-#include "explanation.h"
-#include "runfile.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "export/runfile.h"
+#include "verdict/advice.h"
+#include "verdict/explanation.h"
 
 enum { SAME_COMMAND_S = 60 }; /* failures this close together are taken to come from one `dlab test` */
 

@@ -3,14 +3,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "course_view.h"
-#include "guide.h"
-#include "lesson_language.h"
-#include "lesson_view.h"
-#include "manual.h"
-#include "markdown.h"
-#include "study.h"
-#include "verdict_text.h"
+#include "base/markdown.h"
+#include "course/course_view.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
+#include "learner/lessons/manual.h"
+#include "learner/study/study.h"
+#include "learner/workspace/lesson_language.h"
+#include "verdict/verdict_text.h"
 
 void lesson_free(struct lesson *l)
 {

@@ -5,11 +5,11 @@
 #ifndef DLAB_LESSON_H
 #define DLAB_LESSON_H
 
+#include "learner/lessons/lesson_rules.h"
+#include "learner/study/study.h"
 #include "dash.h"
-#include "lesson_rules.h"
 #include "lesson_steps.h"
 #include "own_cluster.h"
-#include "study.h"
 
 #define LESSON_STILL_RUNNING "the tests are still running"
 

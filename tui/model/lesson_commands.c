@@ -3,11 +3,11 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "guide.h"
+#include "base/compare.h"
+#include "base/markdown.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
 #include "lesson.h"
-#include "lesson_view.h"
-#include "markdown.h"
 
 #define INDENT "    "
 #define PROMPT "$ "

@@ -6,8 +6,8 @@
 #ifndef DLAB_LESSON_COMMANDS_H
 #define DLAB_LESSON_COMMANDS_H
 
-#include "base.h"
-#include "style.h"
+#include "base/base.h"
+#include "base/style.h"
 
 /* A page as it is on the screen. */
 struct lesson_window {

@@ -1,11 +1,11 @@
 /* lesson_progress.c - which of a part's tests and marks are green, and what that says about its steps. */
-#include "advice.h"
-#include "code_findings.h"
-#include "compare.h"
-#include "explanation.h"
+#include "base/compare.h"
+#include "judge/lab/mark.h"
+#include "trace/phase_log.h"
+#include "verdict/advice.h"
+#include "verdict/code_findings.h"
+#include "verdict/explanation.h"
 #include "lesson.h"
-#include "mark.h"
-#include "phase_log.h"
 
 static void add_check(struct lesson *l, const struct study_test *t, int mark)
 {

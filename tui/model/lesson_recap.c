@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "file_list.h"
+#include "base/file_list.h"
+#include "base/shorten.h"
 #include "lesson.h"
-#include "shorten.h"
 
 enum { DAYS_AWAY = 5, LABS_NAMED = 12, BEGUN_NAMED = 3 };
 

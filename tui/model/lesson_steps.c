@@ -3,10 +3,10 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "guide.h"
-#include "lesson_view.h"
+#include "base/compare.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
 
 /* As in "12. ". */
 static bool begins_item(struct slice line)

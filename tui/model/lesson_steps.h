@@ -7,7 +7,7 @@
 #ifndef DLAB_LESSON_STEPS_H
 #define DLAB_LESSON_STEPS_H
 
-#include "mark.h"
+#include "judge/lab/mark.h"
 
 enum { LESSON_STEPS_MAX = 40 };
 

@@ -1,7 +1,7 @@
 #include "link_faults_text.h"
 
-#include "link_settings.h"
-#include "reachability.h"
+#include "trace/link_settings.h"
+#include "trace/reachability.h"
 
 static void print_manual(struct buf *b, struct dash *d, const struct moment *m, const struct lanes *l)
 {

@@ -6,8 +6,8 @@
 #ifndef DLAB_LIST_H
 #define DLAB_LIST_H
 
+#include "trace/folds.h"
 #include "dash.h"
-#include "folds.h"
 
 /* --- a view's rows --- */
 

@@ -1,8 +1,8 @@
 /* list_rows.c - which rows each view has, and their text. */
+#include "base/sorted_search.h"
+#include "trace/rows.h"
 #include "failure_screen.h"
 #include "list.h"
-#include "rows.h"
-#include "sorted_search.h"
 
 /* --- the order of rows --- */
 

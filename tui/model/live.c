@@ -9,8 +9,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "store.h"
-#include "subprocess.h"
+#include "base/subprocess.h"
+#include "trace/store/store.h"
 
 enum { START_LIMIT_MS = 120000, STOP_LIMIT_MS = 10000, LOOK_MS = 10, WORDS_KEPT = 2000, QUEUE_MAX = 1 << 20 };
 

@@ -7,7 +7,7 @@
 
 #include <sys/types.h>
 
-#include "base.h"
+#include "base/base.h"
 
 struct live_spec {
 	char *const *argv;  /* borrowed; the arguments of `dlab run`, ended by NULL */

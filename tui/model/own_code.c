@@ -2,13 +2,13 @@
 
 #include <stdlib.h>
 
-#include "initial_state.h"
+#include "export/runfile.h"
+#include "judge/play/live/initial_state.h"
+#include "scenario/run_command.h"
+#include "trace/lab_terms.h"
 #include "injection.h"
-#include "lab_terms.h"
 #include "lesson.h"
 #include "live.h"
-#include "run_command.h"
-#include "runfile.h"
 
 enum {
 	AFTER_FAULT_MS = 3000, /* for a failure detector, and then an election */

@@ -5,8 +5,8 @@
 #ifndef DLAB_OWN_CODE_H
 #define DLAB_OWN_CODE_H
 
+#include "cli/runs/node_code.h"
 #include "dash.h"
-#include "node_code.h"
 
 struct own_action {
 	int64_t t_ns;

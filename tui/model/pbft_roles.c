@@ -1,6 +1,6 @@
 #include "traffic.h"
 
-#include "byzantine_mark.h"
+#include "trace/byzantine_mark.h"
 
 void pbft_roles_init(struct pbft_roles *p)
 {

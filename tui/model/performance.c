@@ -3,10 +3,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "plot.h"
-#include "run_command.h"
-#include "sorted_search.h"
+#include "base/compare.h"
+#include "base/sorted_search.h"
+#include "export/plot.h"
+#include "scenario/run_command.h"
 
 enum {
 	WINDOW_MS = 1000,

@@ -3,7 +3,7 @@
 #ifndef DLAB_PERFORMANCE_H
 #define DLAB_PERFORMANCE_H
 
-#include "bottleneck.h"
+#include "trace/bottleneck.h"
 #include "survey.h"
 
 enum { PERFORMANCE_ACTIVITIES = 3, HISTORY_PERIODS_MAX = 256 };

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "sorted_search.h"
+#include "base/sorted_search.h"
 
 void periods_done(struct periods *p)
 {

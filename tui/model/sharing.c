@@ -1,6 +1,6 @@
 #include "sharing.h"
 
-#include "share_link.h"
+#include "serve/share_link.h"
 
 #define SHARING_PAUSE "visitors off"
 #define SHARING_RESUME "visitors on"

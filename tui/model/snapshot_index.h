@@ -5,9 +5,9 @@
 #ifndef DLAB_SNAPSHOT_INDEX_H
 #define DLAB_SNAPSHOT_INDEX_H
 
-#include "board.h"
+#include "trace/board.h"
+#include "trace/work_meter.h"
 #include "source.h"
-#include "work_meter.h"
 
 enum { SNAPSHOTS_MAX = 512 };
 

@@ -2,13 +2,13 @@
 
 #include <stdlib.h>
 
+#include "base/owner.h"
+#include "serve/serve_options.h"
+#include "trace/rows.h"
+#include "trace/store/stored_links.h"
+#include "verdict/live_report.h"
+#include "verdict/verdict_text.h"
 #include "event_stacks.h"
-#include "live_report.h"
-#include "owner.h"
-#include "rows.h"
-#include "serve_options.h"
-#include "stored_links.h"
-#include "verdict_text.h"
 
 enum { METAS_MAX = 32, IDLE_LOOK = 8, SELECT_SPAN = 1024, HINTS = 4 * SOURCE_PAGES, LINK_AHEAD = 16384 };
 

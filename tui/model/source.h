@@ -6,11 +6,11 @@
 #ifndef DLAB_SOURCE_H
 #define DLAB_SOURCE_H
 
-#include "json.h"
-#include "moment.h"
-#include "observed_failure.h"
-#include "packet_message.h"
-#include "store.h"
+#include "base/json.h"
+#include "trace/moment.h"
+#include "trace/observed_failure.h"
+#include "trace/packet_message.h"
+#include "trace/store/store.h"
 
 /* Pages are small because a list, such as the logs, needs one event from each of many. */
 enum { SOURCE_PAGES = 256, SOURCE_PAGE = 64, SOURCE_EVIDENCE = 16 };

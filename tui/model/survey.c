@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 
-#include "call_origin.h"
-#include "event_types.h"
-#include "folds.h"
-#include "plot.h"
-#include "run_command.h"
+#include "export/plot.h"
+#include "scenario/run_command.h"
+#include "trace/call_origin.h"
+#include "trace/event_types.h"
+#include "trace/folds.h"
 
 enum { BATCH = 512 };
 

@@ -3,9 +3,9 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "event_types.h"
-#include "shorten.h"
-#include "sorted_search.h"
+#include "base/shorten.h"
+#include "base/sorted_search.h"
+#include "trace/event_types.h"
 
 enum { FLIGHT_MAX_S = 60, FLIGHTS_MIN = 16 };
 #define TIMER_MAX_MS INT64_C(1000000000000)

@@ -3,9 +3,9 @@
 #ifndef DLAB_TRAFFIC_H
 #define DLAB_TRAFFIC_H
 
-#include "body_text.h"
-#include "field.h"
-#include "proto.h"
+#include "trace/field.h"
+#include "trace/proto.h"
+#include "verdict/body_text.h"
 #include "snapshot_index.h"
 
 /* --- kademlia_lookup.c: follows the Kademlia lookup for a client's request, from the messages alone.

@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 
-#include "bottleneck.h"
+#include "trace/bottleneck.h"
 
 enum { SNAPSHOT_BYTES_MAX = 4 << 20 };
 

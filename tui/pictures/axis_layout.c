@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
 
 enum { STACK_MAX = 8, BAR_LINES_MAX = 7, HEAD_LINES_MAX = 3, GAP_MAX = 2, SHORTEST_MS = 10 };
 

@@ -2,10 +2,10 @@
 
 #include <stdio.h>
 
-#include "field.h"
-#include "reachability.h"
-#include "sharing.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "model/sharing.h"
+#include "trace/field.h"
+#include "trace/reachability.h"
 
 enum { LOOK_BACK = 1024, ANNOUNCEMENTS_BACK = 256 }; /* events, in the search for a reply; announcements */
 

@@ -6,8 +6,8 @@
 #ifndef DLAB_EXPERIMENT_LOG_H
 #define DLAB_EXPERIMENT_LOG_H
 
-#include "dash.h"
-#include "lab_terms.h"
+#include "model/dash.h"
+#include "trace/lab_terms.h"
 
 enum { EXPERIMENT_LINES = 32, EXPERIMENT_TEXT = 160, EXPERIMENT_LONG_WAIT_MS = 100 };
 

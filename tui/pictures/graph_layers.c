@@ -5,7 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 #include "graph.h"
 
 struct search {

@@ -4,9 +4,9 @@
  * newest. */
 #include <math.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "base/text.h"
 #include "graph.h"
-#include "text.h"
 
 enum {
 	BOX_MIN_W = 10, /* a wider box is never narrowed to less */

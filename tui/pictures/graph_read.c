@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/json.h"
+#include "base/text.h"
+#include "trace/reachability.h"
 #include "graph.h"
-#include "json.h"
-#include "reachability.h"
-#include "text.h"
 
 enum { POSITION_MAX = 1000000 };
 

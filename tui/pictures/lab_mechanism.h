@@ -2,7 +2,7 @@
 #ifndef DLAB_LAB_MECHANISM_H
 #define DLAB_LAB_MECHANISM_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Static; NULL for a lab whose own picture comes first, or that has no such sentence. */
 const char *lab_mechanism(struct slice lab);

@@ -6,7 +6,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 #include "picture_layout.h"
 
 struct indexes {

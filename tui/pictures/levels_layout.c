@@ -3,8 +3,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
 
 enum {
 	BLOCK_H_MAX = 7,

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "overflow.h"
+#include "base/text.h"
+#include "screen/overflow.h"
 #include "picture_layout.h"
-#include "text.h"
 
 enum { SHORTEST_LABEL = 4, TALL = 200 };
 

@@ -2,10 +2,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "dots.h"
+#include "base/text.h"
+#include "screen/dots.h"
+#include "screen/overflow.h"
 #include "graph.h"
-#include "overflow.h"
-#include "text.h"
 
 enum { BOX_DRAWING = 0x2500, LIGHT = 1, HEAVY = 2, PANEL_MIN_W = 10, PANEL_ROOMY_W = 28 };
 

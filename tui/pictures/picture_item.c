@@ -2,9 +2,9 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#include "compare.h"
-#include "overflow.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "screen/overflow.h"
 #include "view_picture.h"
 
 bool item_owner_is_down(const struct picture_view *v, const struct drawing_item *item)

@@ -2,7 +2,7 @@
 #ifndef DLAB_PICTURE_LAYOUT_H
 #define DLAB_PICTURE_LAYOUT_H
 
-#include "axis_scale.h"
+#include "export/axis_scale.h"
 #include "view_picture.h"
 
 /* --- axis_layout.c: where the items of a time axis go: their rows, the lanes in which overlapping items of a row are

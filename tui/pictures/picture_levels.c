@@ -1,10 +1,10 @@
 /* picture_levels.c - a `levels` picture: named rows of blocks, some of them in boxes. */
 #include <stdlib.h>
 
-#include "overflow.h"
+#include "base/text.h"
+#include "screen/overflow.h"
+#include "trace/reachability.h"
 #include "picture_layout.h"
-#include "reachability.h"
-#include "text.h"
 
 static int heading_look(const struct picture_view *v, const struct levels_part *part)
 {

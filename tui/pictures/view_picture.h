@@ -5,9 +5,9 @@
 #ifndef DLAB_VIEW_PICTURE_H
 #define DLAB_VIEW_PICTURE_H
 
-#include "dash.h"
-#include "drawing.h"
-#include "palette.h"
+#include "model/dash.h"
+#include "screen/palette.h"
+#include "trace/drawing.h"
 
 struct cluster_state;
 

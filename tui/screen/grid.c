@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "shorten.h"
-#include "text.h"
-#include "utf8.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "base/utf8.h"
 
 /* What grid_style's strings are made of: STEER and a letter, 'a' + look. */
 enum { STEER = GRID_STYLE_MARK };

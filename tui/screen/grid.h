@@ -5,8 +5,8 @@
 #ifndef DLAB_GRID_H
 #define DLAB_GRID_H
 
-#include "base.h"
-#include "style.h"
+#include "base/base.h"
+#include "base/style.h"
 
 enum look {
 	LOOK_PLAIN, LOOK_DIM, LOOK_BOLD, LOOK_RED, LOOK_GREEN, LOOK_YELLOW, LOOK_BLUE,

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "shorten.h"
-#include "text.h"
+#include "base/shorten.h"
+#include "base/text.h"
 
 /* The longest prefix that leaves a column for the mark. */
 static struct slice prefix(struct slice s, int columns)

@@ -1,7 +1,7 @@
 #include "picture.h"
 
+#include "export/export.h"
 #include "dots.h"
-#include "export.h"
 #include "theme.h"
 
 enum { CELL_W = 8, CELL_H = 17, BASE = 13, PAD = 10 };

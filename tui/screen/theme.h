@@ -5,7 +5,7 @@
 #ifndef DLAB_THEME_H
 #define DLAB_THEME_H
 
-#include "base.h"
+#include "base/base.h"
 
 #define THEME_VARIABLE "DLAB_THEME"
 #define THEME_OPTION { .name = "theme", .value = "NAME", .choices = "auto light dark", \

@@ -8,9 +8,9 @@
 
 #include <md4c.h>
 
-#include "file_list.h"
-#include "lab.h"
-#include "scenario_files.h"
+#include "base/file_list.h"
+#include "judge/lab/lab.h"
+#include "judge/play/live/scenario_files.h"
 
 enum site_page_kind { SITE_STAGE, SITE_LESSON, SITE_MANUAL, SITE_OTHER };
 

@@ -1,7 +1,7 @@
 #include "site.h"
 
-#include "export.h"
-#include "lesson_language.h"
+#include "export/export.h"
+#include "learner/workspace/lesson_language.h"
 
 const char *const site_languages[SITE_LANGUAGES] = { "python", "go", "c", "javascript", "java", "rust" };
 

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cmd.h"
-#include "demo_page.h"
-#include "demo_session.h"
-#include "scratch.h"
+#include "base/scratch.h"
+#include "cli/command/cmd.h"
+#include "demos/demo_page.h"
+#include "demos/demo_session.h"
 #include "site.h"
 
 static int play(const struct scenario *demo, const char *links, struct buf *page, struct err *e)

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 #include "site.h"
 
 #define LIST "%s/.dlab-site"

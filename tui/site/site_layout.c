@@ -1,16 +1,16 @@
 /* site_layout.c - the frame around each page, and the pages that list others. */
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "course_text.h"
-#include "course_view.h"
-#include "export.h"
-#include "files.h"
-#include "lesson_view.h"
-#include "manual.h"
-#include "registry.h"
-#include "roadmap.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
+#include "export/export.h"
+#include "judge/lab/registry.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
+#include "learner/lessons/lesson_view.h"
+#include "learner/lessons/manual.h"
 #include "site.h"
 #include "website.h"
 

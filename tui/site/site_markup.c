@@ -3,8 +3,8 @@
  * HTML in the source is shown as text. The two paragraphs around an answer or a fold are the only exception. */
 #include <ctype.h>
 
-#include "export.h"
-#include "manual.h"
+#include "export/export.h"
+#include "learner/lessons/manual.h"
 #include "site.h"
 
 #define TITLE_START "<details> <summary>"

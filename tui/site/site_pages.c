@@ -2,21 +2,21 @@
 #include <glob.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "course_copy.h"
-#include "course_lesson.h"
-#include "course_view.h"
-#include "demo_cluster.h"
-#include "files.h"
-#include "folder_lab.h"
-#include "guide.h"
-#include "lab_folder.h"
-#include "lesson_files.h"
-#include "manual.h"
-#include "node_names.h"
-#include "roadmap.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "course/course_copy.h"
+#include "course/course_lesson.h"
+#include "course/course_view.h"
+#include "demos/demo_cluster.h"
+#include "judge/folder/folder_lab.h"
+#include "judge/folder/lab_folder.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/manual.h"
+#include "scenario/lesson_files.h"
+#include "scenario/node_names.h"
 #include "site.h"
-#include "workspace.h"
 
 enum { SOURCE_MAX = 1 << 22 };
 

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
 
 enum {
 	HEAD_LEAST = 12, HEAD_MOST = 28, CUT_OFF_W = 19, TRACK_W = 5, NOTE_FROM_W = 70, GROUP_NAMES_FROM_W = 90,

@@ -2,13 +2,13 @@
  * neighbours, or else the columns that changed last. */
 #include <stdlib.h>
 
-#include "compare.h"
-#include "failure_screen.h"
-#include "overflow.h"
-#include "palette.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "model/failure_screen.h"
+#include "pictures/view_picture.h"
+#include "screen/overflow.h"
+#include "screen/palette.h"
 #include "view_chart.h"
-#include "view_picture.h"
 
 enum { ROWS_MAX = NODES_MAX + CHART_NAMED_ROWS, MARK_W = 2, PADDING_MIN = 2, PADDING_MAX = 6, HEAD_H = 2 };
 enum { FEW_COLUMNS = 4, CONTEXT_COLUMNS = 6, SUBJECT_COLUMNS = 3, NARROW_W = 12, TALL = 3, LEGEND_H = 1 };

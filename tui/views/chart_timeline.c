@@ -4,11 +4,11 @@
  * It shows the evidence, and as many of the latest items as fit with their labels. */
 #include <stdlib.h>
 
-#include "cluster_pictures.h"
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "model/cluster_pictures.h"
+#include "pictures/view_picture.h"
 #include "view_chart.h"
-#include "view_picture.h"
 
 enum { STEP_W = 2, MARKS_W = 4, AXIS_H = 2, MARGIN_W = 3, LATEST_MAJOR = 3, LATEST_FAULTS = 2, ALL_ROWS_MAX = 5 };
 enum { WRAPPED_W = 22, TALL_BARS_FROM_H = 13 };

@@ -5,7 +5,7 @@
 #ifndef DLAB_DIAGRAM_H
 #define DLAB_DIAGRAM_H
 
-#include "excerpt.h"
+#include "model/excerpt.h"
 #include "node_summary.h"
 
 enum { DIAGRAM_COLUMNS = 32 };

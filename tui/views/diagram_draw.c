@@ -1,11 +1,11 @@
 /* diagram_draw.c - draws a sequence diagram: lifelines, then lines, then labels. */
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "screen/overflow.h"
 #include "diagram.h"
 #include "network.h"
-#include "overflow.h"
-#include "text.h"
 #include "view_findings.h"
 
 enum { GAP_MIN = 9, TITLE_MAX_W = 24, ROOMY_H = 20 };

@@ -2,7 +2,7 @@
 #ifndef DLAB_DRAW_H
 #define DLAB_DRAW_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 /* Fills the grid with the current view of an open run, and with a last line for the faults of its network. */
 void dash_draw_view(struct dash *, struct grid *);

@@ -2,10 +2,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "screen/overflow.h"
 #include "network.h"
-#include "overflow.h"
-#include "text.h"
 
 enum { FULL_TURN = 360, LABEL_MAX_W = 20, ASPECT = 4, UPPER_HALF = 0x2580, LOWER_HALF = 0x2584, FULL_BLOCK = 0x2588 };
 enum { SHADED = 0x2591, LIST_W = 28, RING_GOOD_W = 64 };

@@ -1,8 +1,8 @@
 /* home_panels.c - the home screen's panels: the next step, the latest failure and the selected lab. */
 #include <stdio.h>
 
-#include "course_text.h"
-#include "overflow.h"
+#include "course/course_text.h"
+#include "screen/overflow.h"
 #include "view_home.h"
 
 enum { FIELDS_MAX = 6 + NEXT_COMMANDS_MAX, FIELD_MOST_H = 7, LABEL_W = 10, TEST_ID_W = 20, TEST_LEAST_W = 36 };

@@ -1,10 +1,10 @@
 /* home_roadmap.c - the home screen's progress line, and its roadmap as a table or in columns. */
 #include <stdio.h>
 
-#include "catalogue.h"
-#include "course_text.h"
-#include "course_view.h"
-#include "overflow.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
+#include "learner/catalogue/catalogue.h"
+#include "screen/overflow.h"
 #include "view_home.h"
 
 enum {

@@ -1,6 +1,6 @@
 /* link_matrix.c - a table of all links between nodes, for what a line between the sides of a partition cannot show. */
+#include "base/shorten.h"
 #include "node_summary.h"
-#include "shorten.h"
 
 enum { HEAD_W = 5, HEAD_H = 2, LEGEND_H = 2, LEAST_W = 15, PICTURE_LEAST_W = 50, GAP = 2 };
 

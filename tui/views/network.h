@@ -2,8 +2,8 @@
 #ifndef DLAB_NETWORK_H
 #define DLAB_NETWORK_H
 
-#include "dots.h"
-#include "excerpt.h"
+#include "model/excerpt.h"
+#include "screen/dots.h"
 #include "node_summary.h"
 
 enum { VERTICES_MAX = NODES_MAX + SERVICES };

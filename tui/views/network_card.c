@@ -1,8 +1,8 @@
 /* network_card.c - one node in the graph: its name and role, its main timer and its latest data. */
 #include <stdio.h>
 
+#include "base/text.h"
 #include "network.h"
-#include "text.h"
 
 enum { SPAN_W = 6 };
 

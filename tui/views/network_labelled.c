@@ -3,10 +3,10 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/shorten.h"
+#include "base/text.h"
+#include "screen/overflow.h"
 #include "network.h"
-#include "overflow.h"
-#include "shorten.h"
-#include "text.h"
 
 enum { CARD_LINES = 6, CARD_MIN_W = 14, CARD_MAX_W = 30, LINK_MIN_H = 5 };
 enum { LABELS_MAX = 64, PATH_STEPS = 32, SHIFT_MAX = 2 };

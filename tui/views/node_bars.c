@@ -2,8 +2,8 @@
  * solid, so it stands out without colour too. */
 #include <math.h>
 
-#include "compare.h"
-#include "overflow.h"
+#include "base/compare.h"
+#include "screen/overflow.h"
 #include "view_performance.h"
 
 enum { PERCENT_W = 5, COUNT_W = 5, ROLE_W = 12, COST_W = 7, ROW_H_MAX = 4, DETAILS_FROM_W = 66 };

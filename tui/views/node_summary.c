@@ -1,7 +1,7 @@
 #include "node_summary.h"
 
-#include "compare.h"
-#include "sharing.h"
+#include "base/compare.h"
+#include "model/sharing.h"
 #include "view_board.h"
 
 void cluster_state_init(struct cluster_state *s, struct dash *d, struct grid *g)

@@ -2,9 +2,9 @@
 #ifndef DLAB_NODE_SUMMARY_H
 #define DLAB_NODE_SUMMARY_H
 
-#include "dash.h"
-#include "lab_terms.h"
-#include "reachability.h"
+#include "model/dash.h"
+#include "trace/lab_terms.h"
+#include "trace/reachability.h"
 
 /* The model at the playhead; all borrowed. */
 struct cluster_state {

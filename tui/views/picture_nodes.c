@@ -1,10 +1,10 @@
 /* picture_nodes.c - the line of nodes above the pictures: who is down, paused or leading, and on which side. */
 #include <stdio.h>
 
+#include "base/text.h"
+#include "pictures/view_picture.h"
+#include "screen/overflow.h"
 #include "node_summary.h"
-#include "overflow.h"
-#include "text.h"
-#include "view_picture.h"
 
 /* From the widest to the narrowest. */
 enum node_form {

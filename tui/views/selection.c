@@ -1,7 +1,7 @@
 /* selection.c - the places at which nodes and links can be clicked, and the mark of the selected node. */
 #include <math.h>
 
-#include "injection.h"
+#include "model/injection.h"
 #include "view_controls.h"
 
 static int32_t character_at(const struct grid *g, int x, int y)

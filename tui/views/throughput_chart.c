@@ -2,7 +2,7 @@
  * timed out is red. */
 #include <math.h>
 
-#include "compare.h"
+#include "base/compare.h"
 #include "view_performance.h"
 
 enum { LABEL_W = 14, LEVELS = 8, LOWEST_BLOCK = 0x2581 };

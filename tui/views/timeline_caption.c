@@ -1,8 +1,8 @@
 #include "timeline_caption.h"
 
+#include "base/text.h"
+#include "trace/rows.h"
 #include "node_summary.h"
-#include "rows.h"
-#include "text.h"
 
 enum { FAULTS_NAMED = 3 };
 

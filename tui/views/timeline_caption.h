@@ -3,7 +3,7 @@
 #ifndef DLAB_TIMELINE_CAPTION_H
 #define DLAB_TIMELINE_CAPTION_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 enum { TIMELINE_CAPTION_H = 3 };
 

@@ -1,7 +1,7 @@
 #include "view_audience.h"
 
-#include "overflow.h"
-#include "serve_options.h"
+#include "screen/overflow.h"
+#include "serve/serve_options.h"
 
 enum { AUDIENCE_NAME_W = 11, AUDIENCE_COUNT_W = 12, AUDIENCE_BAR_W = 60 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_VIEW_AUDIENCE_H
 #define DLAB_VIEW_AUDIENCE_H
 
-#include "sharing.h"
+#include "model/sharing.h"
 
 /* Draws the table of nodes at the bottom, if the run has an audience. Returns what it leaves. */
 struct rect view_audience(const struct dash *, struct grid *, struct rect);

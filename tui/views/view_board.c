@@ -5,11 +5,11 @@
 #include <stdio.h>
 
 #include "view_board.h"
-#include "compare.h"
-#include "failure_screen.h"
-#include "lesson.h"
-#include "overflow.h"
-#include "text.h"
+#include "base/compare.h"
+#include "model/failure_screen.h"
+#include "model/lesson.h"
+#include "screen/overflow.h"
+#include "base/text.h"
 #include "view_chart.h"
 #include "view_findings.h"
 

@@ -3,9 +3,9 @@
 #ifndef DLAB_VIEW_BOARD_H
 #define DLAB_VIEW_BOARD_H
 
-#include "experiment_log.h"
-#include "palette.h"
-#include "reachability.h"
+#include "pictures/experiment_log.h"
+#include "screen/palette.h"
+#include "trace/reachability.h"
 
 /* --- board_plan.c: how a board fits into a window: which nodes stand together, how high their rows are, and which
  * columns are there.

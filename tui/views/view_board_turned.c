@@ -2,10 +2,10 @@
  *
  * A cell has as much of its text as fits, or a block where all of a kind say the same; at the end of a row stands
  * what most of them say, and how many do. With more nodes than columns that is all there is. */
-#include "compare.h"
-#include "overflow.h"
-#include "shorten.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "screen/overflow.h"
 #include "view_board.h"
 
 enum { NAME_W = 12, COUNT_W = 17, CELL_MOST = 4, NAMED_CELL_LEAST = 4, HEAD_H = 3 };

@@ -3,8 +3,8 @@
 #ifndef DLAB_VIEW_CHART_H
 #define DLAB_VIEW_CHART_H
 
+#include "trace/observer.h"
 #include "node_summary.h"
-#include "observer.h"
 
 /* The table of what the nodes show and report. */
 void view_board(struct dash *, struct grid *, struct rect);

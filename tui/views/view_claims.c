@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "demo_script.h"
-#include "overflow.h"
+#include "screen/overflow.h"
+#include "trace/demo_script.h"
 #include "view_chart.h"
 
 static void draw_claim(struct grid *g, struct rect r, const struct claim_cell *claim)

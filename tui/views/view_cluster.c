@@ -1,13 +1,13 @@
 /* view_cluster.c - the Cluster view: one picture (cluster_pictures.h), below a failure's verdict. */
-#include "cluster_pictures.h"
-#include "lab_mechanism.h"
-#include "lesson.h"
+#include "model/cluster_pictures.h"
+#include "model/lesson.h"
+#include "pictures/lab_mechanism.h"
+#include "pictures/view_picture.h"
+#include "screen/overflow.h"
 #include "network.h"
-#include "overflow.h"
 #include "view_chart.h"
 #include "view_findings.h"
 #include "view_performance.h"
-#include "view_picture.h"
 
 enum { NODE_COUNT_W = 22, TITLE_FROM_H = 20, ROOMY_H = 28 };
 enum { REQUESTS_FROM_H = 20, DRAWING_H = 15 };

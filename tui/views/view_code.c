@@ -1,7 +1,7 @@
 #include "view_code.h"
 
-#include "compare.h"
-#include "scenario.h"
+#include "base/compare.h"
+#include "scenario/scenario.h"
 
 enum { FRAME_H = 2, MARGIN_W = 2, MARK_W = 2, CONTINUATION_W = 4, CLUSTER_MIN_H = 13 };
 

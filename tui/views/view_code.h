@@ -2,7 +2,7 @@
 #ifndef DLAB_VIEW_CODE_H
 #define DLAB_VIEW_CODE_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 /* Returns the room that it leaves, which has no height while the code is open. */
 struct rect view_code(struct dash *, struct grid *, struct rect);

@@ -1,7 +1,7 @@
 /* view_commands.c - the tc, nft and docker commands of a run, with the selected one in full. */
-#include "list.h"
-#include "overflow.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "model/list.h"
+#include "screen/overflow.h"
 #include "view_list.h"
 
 enum { NAME_LEAST_W = 6, NAME_MOST_W = 16 };

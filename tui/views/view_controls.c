@@ -2,19 +2,19 @@
 
 #include <stdio.h>
 
-#include "action.h"
-#include "cluster_pictures.h"
-#include "event_stacks.h"
-#include "failure_screen.h"
-#include "injection.h"
-#include "lesson.h"
-#include "list.h"
-#include "overflow.h"
-#include "own_cluster.h"
-#include "performance.h"
-#include "scenario.h"
-#include "sharing.h"
-#include "text.h"
+#include "base/text.h"
+#include "input/action.h"
+#include "model/cluster_pictures.h"
+#include "model/event_stacks.h"
+#include "model/failure_screen.h"
+#include "model/injection.h"
+#include "model/lesson.h"
+#include "model/list.h"
+#include "model/own_cluster.h"
+#include "model/performance.h"
+#include "model/sharing.h"
+#include "scenario/scenario.h"
+#include "screen/overflow.h"
 
 enum { MENU_W = 60, LABEL_W = 25, MESSAGE_LINES = 4 };
 

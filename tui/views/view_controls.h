@@ -2,8 +2,8 @@
 #ifndef DLAB_VIEW_CONTROLS_H
 #define DLAB_VIEW_CONTROLS_H
 
-#include "dash.h"
-#include "dots.h"
+#include "model/dash.h"
+#include "screen/dots.h"
 
 /* Makes each node's name in `r` a SPOT_NODE, in a run that can be changed. */
 void selection_add_names(struct dash *, struct grid *, struct rect r);

@@ -1,8 +1,8 @@
 /* view_experiment.c - an experiment's question, what its checks have measured, and its answer. */
-#include "compare.h"
-#include "failure_screen.h"
-#include "lesson.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "model/failure_screen.h"
+#include "model/lesson.h"
 
 #define NO_EXPERIMENT "These nodes run your code. Space runs time, and m sends the selected node a request or a fault."
 

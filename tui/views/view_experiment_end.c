@@ -1,8 +1,8 @@
 /* view_experiment_end.c - the Cluster view at the end of an experiment. Nothing moves any more, so the picture that
  * answers the question and the list of events get the room of the moving messages. */
-#include "compare.h"
-#include "experiment_log.h"
-#include "lesson.h"
+#include "base/compare.h"
+#include "model/lesson.h"
+#include "pictures/experiment_log.h"
 #include "network.h"
 #include "view_chart.h"
 

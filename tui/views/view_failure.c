@@ -1,9 +1,9 @@
 #include "view_findings.h"
 
-#include "failure_screen.h"
-#include "markdown.h"
-#include "overflow.h"
-#include "verdict_text.h"
+#include "base/markdown.h"
+#include "model/failure_screen.h"
+#include "screen/overflow.h"
+#include "verdict/verdict_text.h"
 #include "view_chart.h"
 
 enum {

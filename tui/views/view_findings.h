@@ -2,8 +2,8 @@
 #ifndef DLAB_VIEW_FINDINGS_H
 #define DLAB_VIEW_FINDINGS_H
 
-#include "claim_table.h"
-#include "dash.h"
+#include "model/dash.h"
+#include "verdict/claim_table.h"
 
 /* --- view_verdict.c: a failure's verdict, above a picture of it --- */
 /* Draws it at the top of a failed run's view, and returns the rest. A demo's captions explain its failures. */

@@ -1,11 +1,11 @@
 /* view_guide.c - a lab's guide, with the matches of the last search highlighted. */
 #include <stdlib.h>
 
-#include "dash.h"
-#include "guide_keys.h"
-#include "overflow.h"
-#include "slice_split.h"
-#include "text.h"
+#include "base/slice_split.h"
+#include "base/text.h"
+#include "input/guide_keys.h"
+#include "model/dash.h"
+#include "screen/overflow.h"
 
 /* Scrolls to the heading "Part 2, log: one log", if the guide has one. */
 static void go_to_part(struct dash *d)

@@ -1,10 +1,10 @@
 /* view_help.c - the help screen: the view's own keys, how to change a run, and then the other keys. */
 #include <stdio.h>
 
-#include "action.h"
-#include "failure_screen.h"
-#include "lesson.h"
-#include "overflow.h"
+#include "input/action.h"
+#include "model/failure_screen.h"
+#include "model/lesson.h"
+#include "screen/overflow.h"
 
 enum { KEYS_W = 14, NAME_W = 15, EXAMPLE_W = 22 };
 

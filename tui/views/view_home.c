@@ -1,9 +1,9 @@
 /* view_home.c - the home screen's layout: progress and the roadmap on top, and three panels below. */
 #include "view_home.h"
 
-#include "compare.h"
-#include "course_view.h"
-#include "dash.h"
+#include "base/compare.h"
+#include "course/course_view.h"
+#include "model/dash.h"
 
 enum {
 	TWO_PANELS_W = 110, THREE_PANELS_W = 160, /* the widths from which panels are side by side */

@@ -2,8 +2,8 @@
 #ifndef DLAB_VIEW_HOME_H
 #define DLAB_VIEW_HOME_H
 
-#include "grid.h"
-#include "home.h"
+#include "model/home.h"
+#include "screen/grid.h"
 
 /* --- home_roadmap.c --- */
 

@@ -2,12 +2,12 @@
  * the node before and after. */
 #include <stdio.h>
 
-#include "byzantine_mark.h"
-#include "dash.h"
-#include "event_stacks.h"
-#include "json.h"
-#include "overflow.h"
-#include "proto.h"
+#include "base/json.h"
+#include "model/dash.h"
+#include "model/event_stacks.h"
+#include "screen/overflow.h"
+#include "trace/byzantine_mark.h"
+#include "trace/proto.h"
 
 enum { CHAIN = 6, ACTIONS = 8 };
 

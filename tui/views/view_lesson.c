@@ -1,14 +1,14 @@
 /* view_lesson.c - the lesson screen: one page at a time, and in a wide terminal the lab's outline on its left. */
 #include <stdlib.h>
 
-#include "compare.h"
-#include "course_text.h"
-#include "guide_keys.h"
-#include "key.h"
-#include "lab_picture.h"
-#include "lesson.h"
-#include "overflow.h"
-#include "study.h"
+#include "base/compare.h"
+#include "course/course_text.h"
+#include "input/guide_keys.h"
+#include "learner/study/study.h"
+#include "model/lesson.h"
+#include "screen/key.h"
+#include "screen/overflow.h"
+#include "trace/lab_picture.h"
 
 enum { OUTLINE_W = 32, PAGE_LEAST_W = 80, PAGE_MOST_W = 100, TEXT_MARGINS = 4 };
 enum { PICTURE_LEAST_H = 8, PICTURE_MOST_H = 16 };

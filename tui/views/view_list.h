@@ -2,7 +2,7 @@
 #ifndef DLAB_VIEW_LIST_H
 #define DLAB_VIEW_LIST_H
 
-#include "list.h"
+#include "model/list.h"
 
 /* Says why the window has no rows: because of the filter, or else `none`. */
 void view_list_empty(const struct dash *, struct grid *, struct rect, bool has_rows, const char *none);

@@ -1,8 +1,8 @@
 /* view_logs.c - the nodes' log lines, each node in its colour, with the faults as rules between them. */
 #include <stdio.h>
 
-#include "overflow.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "screen/overflow.h"
 #include "view_list.h"
 
 enum { MARGIN = 3, WRAPPED_LINES = 4, COLUMN_LEAST_W = 14, NAME_MOST_W = 16, RULE_LEAST_W = 3, DOUBLE_LINE = 0x2550 };

@@ -1,10 +1,10 @@
 /* view_ops.c - what clients asked, as bars in time, with what the verdict rests on. */
 #include <stdio.h>
 
-#include "failure_screen.h"
-#include "overflow.h"
-#include "rows.h"
-#include "text.h"
+#include "base/text.h"
+#include "model/failure_screen.h"
+#include "screen/overflow.h"
+#include "trace/rows.h"
 #include "view_findings.h"
 #include "view_list.h"
 

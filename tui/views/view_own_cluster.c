@@ -2,11 +2,11 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "cluster_pictures.h"
-#include "compare.h"
-#include "lesson.h"
+#include "base/compare.h"
+#include "model/cluster_pictures.h"
+#include "model/lesson.h"
+#include "screen/overflow.h"
 #include "network.h"
-#include "overflow.h"
 #include "view_chart.h"
 
 enum {

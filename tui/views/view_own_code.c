@@ -1,6 +1,6 @@
 /* view_own_code.c - tells the user of a live run that the code has changed, or why the new code does not run. */
-#include "compare.h"
-#include "own_code.h"
+#include "base/compare.h"
+#include "model/own_code.h"
 
 enum { HEADLINE_MOST_H = 2 };
 

@@ -1,7 +1,7 @@
 #include "view_performance.h"
 
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
 
 enum { GAP = 3, STRIP_CELL_W = 25, STRIP_SHARE = 5, SPACED_H = 12, CHART_H_MAX = 6 };
 

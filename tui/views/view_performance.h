@@ -2,8 +2,8 @@
 #ifndef DLAB_VIEW_PERFORMANCE_H
 #define DLAB_VIEW_PERFORMANCE_H
 
+#include "model/performance.h"
 #include "node_summary.h"
-#include "performance.h"
 
 /* The Cluster view's picture, with bars as large as the rectangle allows. */
 void view_performance(struct dash *, struct grid *, struct rect);

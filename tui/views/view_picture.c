@@ -1,9 +1,9 @@
 /* view_picture.c - the frame around the pictures: the nodes, the titles, and the clients' latest requests. */
-#include "view_picture.h"
+#include "pictures/view_picture.h"
 
+#include "base/text.h"
+#include "screen/overflow.h"
 #include "node_summary.h"
-#include "overflow.h"
-#include "text.h"
 
 enum {
 	FRESH_MS = 250,

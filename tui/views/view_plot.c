@@ -2,9 +2,9 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "compare.h"
-#include "overflow.h"
-#include "plot.h"
+#include "base/compare.h"
+#include "export/plot.h"
+#include "screen/overflow.h"
 #include "view_wide.h"
 
 enum {

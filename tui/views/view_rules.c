@@ -1,8 +1,8 @@
 #include "view_findings.h"
 
-#include "failure_screen.h"
-#include "live_report.h"
-#include "sharing.h"
+#include "model/failure_screen.h"
+#include "model/sharing.h"
+#include "verdict/live_report.h"
 #include "view_controls.h"
 
 enum { MARK_W = 3, EXCUSE_LINES = 2, TEXT_W_MAX = 100 };

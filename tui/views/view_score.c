@@ -1,11 +1,11 @@
 /* view_score.c - this run's verdict and its evidence; the tests of its lab with what they are worth. */
 #include <stdio.h>
 
-#include "advice.h"
-#include "dash.h"
-#include "overflow.h"
-#include "phase_log.h"
-#include "rows.h"
+#include "model/dash.h"
+#include "screen/overflow.h"
+#include "trace/phase_log.h"
+#include "trace/rows.h"
+#include "verdict/advice.h"
 #include "view_findings.h"
 
 enum { SELECTED_LINES = 3 }; /* at most, for the body of the selected evidence */

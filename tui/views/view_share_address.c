@@ -1,6 +1,6 @@
 /* view_share_address.c - the screen from which the class joins a shared run. */
-#include "share_link.h"
-#include "theme.h"
+#include "screen/theme.h"
+#include "serve/share_link.h"
 #include "view_audience.h"
 
 enum { INVITATION_W = 24, LOWER_HALF_BLOCK = 0x2584 };

@@ -1,7 +1,7 @@
 #include "view_findings.h"
 
-#include "failure_screen.h"
-#include "overflow.h"
+#include "model/failure_screen.h"
+#include "screen/overflow.h"
 
 enum { LABEL_W = 10 };
 

@@ -1,10 +1,10 @@
 /* view_tests.c - the tests of a lab as a list, or as a line of marks: how they ended, and whose run is shown. */
 #include <stdio.h>
 
-#include "course_text.h"
-#include "course_view.h"
-#include "dash.h"
-#include "overflow.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
+#include "model/dash.h"
+#include "screen/overflow.h"
 
 static void put_mark(struct grid *g, int x, int y, const struct home_test *t, bool here)
 {

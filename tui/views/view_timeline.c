@@ -3,11 +3,11 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "axis_scale.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "export/axis_scale.h"
+#include "screen/overflow.h"
 #include "node_summary.h"
-#include "overflow.h"
-#include "shorten.h"
-#include "text.h"
 #include "timeline_caption.h"
 #include "view_board.h"
 #include "view_findings.h"

@@ -1,8 +1,8 @@
 #include "view_findings.h"
 
-#include "failure_screen.h"
+#include "base/text.h"
+#include "model/failure_screen.h"
 #include "node_summary.h"
-#include "text.h"
 
 enum { TALL_H = 24, LOW_H = 18, LABEL_W = 10, MARK_W = 3, BANNER_LINES = 2, RULE_NUMBER_W = 9 };
 

@@ -1,6 +1,6 @@
 #include "view_wide.h"
 
-#include "cluster_pictures.h"
+#include "model/cluster_pictures.h"
 #include "view_board.h"
 
 enum {

@@ -3,7 +3,7 @@
 #ifndef DLAB_VIEW_WIDE_H
 #define DLAB_VIEW_WIDE_H
 
-#include "dash.h"
+#include "model/dash.h"
 
 enum { WIDE_MIN_W = 132, WIDE_NETWORK_MIN_W = 190 }; /* the Network view has a side panel of its own */
 

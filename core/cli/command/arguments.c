@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "file_list.h"
-#include "files.h"
-#include "language.h"
-#include "mit_course.h"
-#include "mit_words.h"
-#include "time_units.h"
-#include "workspace.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "judge/lab/mit_course.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/language.h"
+#include "verdict/mit_words.h"
+#include "vtime/time_units.h"
 
 struct line {
 	const struct command *command;

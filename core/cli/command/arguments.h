@@ -9,7 +9,7 @@
 #ifndef DLAB_ARGUMENTS_H
 #define DLAB_ARGUMENTS_H
 
-#include "arena.h"
+#include "base/arena.h"
 #include "cmd.h"
 
 /* Replaces argc and argv; the new ones live in the arena. Also applies option_rules.c.

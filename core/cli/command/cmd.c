@@ -5,16 +5,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/file_format.h"
+#include "base/file_list.h"
+#include "base/workspace.h"
+#include "course/course_view.h"
+#include "judge/folder/server_lab.h"
+#include "judge/lab/workload_labs.h"
+#include "judge/play/live/live_workloads.h"
+#include "learner/catalogue/catalogue.h"
+#include "trace/skip.h"
 #include "arguments.h"
-#include "catalogue.h"
-#include "course_view.h"
-#include "file_format.h"
-#include "file_list.h"
-#include "live_workloads.h"
-#include "server_lab.h"
-#include "skip.h"
-#include "workload_labs.h"
-#include "workspace.h"
 
 static const struct cmd_option *find_option(const struct command *c, const char *name, size_t n, char letter)
 {

@@ -6,8 +6,8 @@
 
 #include <stdio.h>
 
-#include "base.h"
-#include "exit_status.h"
+#include "base/base.h"
+#include "base/exit_status.h"
 #include "output_check.h"
 
 /* With one of the three macros in its row, cmd_parse stores an option in a member of the command's struct: a bool, a

@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/style.h"
+#include "learner/lessons/manual.h"
 #include "cmd.h"
-#include "manual.h"
-#include "style.h"
 
 enum { WIDTH_MAX = 120, HANGING_INDENT = 4 };
 

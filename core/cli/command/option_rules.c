@@ -1,6 +1,6 @@
 #include "arguments.h"
 
-#include "file_list.h"
+#include "base/file_list.h"
 
 #define REPLAY_SELECTION "from to node type not-type around rows evidence all"
 

@@ -3,9 +3,9 @@
 #include <fcntl.h>
 #include <stdlib.h>
 
-#include "db_file.h"
-#include "file_list.h"
-#include "files.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "trace/store/db_file.h"
 
 static bool is_source(const char *path)
 {

@@ -2,17 +2,17 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cmd.h"
-#include "debug_node.h"
-#include "debug_replay.h"
-#include "files.h"
-#include "initial_state.h"
-#include "locked_folder.h"
-#include "node_steps.h"
-#include "runfile.h"
-#include "scratch.h"
-#include "step_list.h"
-#include "store_meta.h"
+#include "base/files.h"
+#include "base/locked_folder.h"
+#include "base/scratch.h"
+#include "cli/command/cmd.h"
+#include "debugger/debug_node.h"
+#include "debugger/debug_replay.h"
+#include "debugger/step_list.h"
+#include "export/runfile.h"
+#include "judge/play/live/initial_state.h"
+#include "trace/node_steps.h"
+#include "trace/store/store_meta.h"
 
 extern const struct command cmd_debug;
 

@@ -4,12 +4,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cmd.h"
-#include "demo_script.h"
-#include "export.h"
-#include "file_list.h"
-#include "output_file.h"
-#include "runfile.h"
+#include "base/file_list.h"
+#include "cli/command/cmd.h"
+#include "export/export.h"
+#include "export/output_file.h"
+#include "export/runfile.h"
+#include "trace/demo_script.h"
 
 extern const struct command cmd_export;
 extern const struct export_format export_demo_page; /* in tui/ */

@@ -4,21 +4,21 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "byzantine_mark.h"
-#include "cmd.h"
-#include "inject.h"
-#include "jobs.h"
-#include "repeat_command.h"
-#include "report.h"
-#include "reruns.h"
-#include "rows.h"
-#include "runfile.h"
-#include "shrink.h"
-#include "store_meta.h"
-#include "text.h"
-#include "turns.h"
-#include "verdict_text.h"
-#include "workspace.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "export/repeat_command.h"
+#include "export/runfile.h"
+#include "judge/rules/inject.h"
+#include "report/report.h"
+#include "runner/jobs.h"
+#include "runner/reruns/reruns.h"
+#include "runner/reruns/shrink.h"
+#include "trace/byzantine_mark.h"
+#include "trace/rows.h"
+#include "trace/store/store_meta.h"
+#include "verdict/verdict_text.h"
+#include "vtime/turns.h"
 
 extern const struct command cmd_shrink;
 

@@ -1,7 +1,7 @@
 #include "course_overview.h"
 
-#include "course_text.h"
-#include "course_view.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
 
 enum { BAR_CELLS = 10 };
 

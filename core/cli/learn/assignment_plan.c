@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "course_text.h"
-#include "course_view.h"
-#include "ical.h"
-#include "study.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/progress/ical.h"
+#include "learner/study/study.h"
 
 struct schedule {
 	const struct course *course;

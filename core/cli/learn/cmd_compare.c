@@ -10,16 +10,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "catalogue.h"
-#include "cmd.h"
+#include "base/files.h"
+#include "base/scratch.h"
+#include "base/style.h"
+#include "base/text.h"
+#include "cli/command/cmd.h"
+#include "export/runfile.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/reference.h"
+#include "runner/jobs.h"
 #include "cmd_compare.h"
-#include "files.h"
-#include "jobs.h"
-#include "reference.h"
-#include "runfile.h"
-#include "scratch.h"
-#include "style.h"
-#include "text.h"
 
 extern const struct command cmd_compare;
 

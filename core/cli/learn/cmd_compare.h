@@ -2,8 +2,8 @@
 #ifndef DLAB_CMD_COMPARE_H
 #define DLAB_CMD_COMPARE_H
 
-#include "comparison.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "bench/comparison.h"
 
 /* --- compare_candidates.c: the passing runs that `dlab compare` can use, ordered by how much they reveal of a
  * design --- */

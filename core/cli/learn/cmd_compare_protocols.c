@@ -3,11 +3,11 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "cmd.h"
-#include "files.h"
-#include "reference.h"
-#include "style.h"
-#include "text.h"
+#include "base/files.h"
+#include "base/style.h"
+#include "base/text.h"
+#include "cli/command/cmd.h"
+#include "learner/workspace/reference.h"
 
 enum { CELL_BYTES = 64 };
 

@@ -3,18 +3,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "cmd.h"
-#include "course_view.h"
-#include "file_list.h"
-#include "guide.h"
+#include "base/file_list.h"
+#include "base/markdown.h"
+#include "base/pager.h"
+#include "cli/command/cmd.h"
+#include "course/course_view.h"
+#include "judge/lab/workload_labs.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_rules.h"
+#include "learner/lessons/lesson_view.h"
+#include "learner/lessons/manual.h"
 #include "guide_search.h"
-#include "lesson_rules.h"
-#include "lesson_view.h"
-#include "manual.h"
-#include "markdown.h"
-#include "pager.h"
-#include "workload_labs.h"
 
 extern const struct command cmd_guide;
 

@@ -2,16 +2,16 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "cmd.h"
-#include "hint_topic.h"
-#include "markdown.h"
-#include "phase_list.h"
-#include "progress.h"
-#include "store.h"
-#include "text.h"
-#include "verdict_layout.h"
-#include "workspace.h"
+#include "base/markdown.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/phase_list.h"
+#include "learner/progress/hint_topic.h"
+#include "learner/progress/progress.h"
+#include "trace/store/store.h"
+#include "verdict/verdict_layout.h"
 
 extern const struct command cmd_hint;
 

@@ -2,16 +2,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "cmd.h"
+#include "base/style.h"
+#include "base/text.h"
+#include "cli/command/cmd.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
+#include "judge/folder/server_lab.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/phase_list.h"
+#include "learner/progress/road.h"
 #include "course_overview.h"
-#include "course_text.h"
-#include "course_view.h"
-#include "phase_list.h"
-#include "road.h"
-#include "server_lab.h"
-#include "style.h"
-#include "text.h"
 
 extern const struct command cmd_list;
 

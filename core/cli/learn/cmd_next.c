@@ -2,17 +2,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "changes.h"
-#include "cmd.h"
-#include "course_view.h"
-#include "exercise.h"
-#include "file_list.h"
-#include "next_commands.h"
-#include "server_lab.h"
-#include "standing.h"
-#include "style.h"
-#include "text.h"
-#include "workspace_labs.h"
+#include "base/file_list.h"
+#include "base/style.h"
+#include "base/text.h"
+#include "cli/command/cmd.h"
+#include "course/course_view.h"
+#include "judge/folder/server_lab.h"
+#include "learner/progress/next_commands.h"
+#include "learner/progress/standing.h"
+#include "learner/study/changes.h"
+#include "learner/workspace/exercise.h"
+#include "learner/workspace/workspace_labs.h"
 
 extern const struct command cmd_next;
 

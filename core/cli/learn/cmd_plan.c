@@ -4,17 +4,17 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "catalogue.h"
-#include "cmd.h"
+#include "base/markdown.h"
+#include "base/pager.h"
+#include "cli/command/cmd.h"
+#include "course/course_view.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
+#include "learner/lessons/guide.h"
+#include "learner/progress/ical.h"
+#include "learner/progress/plan.h"
+#include "learner/study/study.h"
 #include "course_overview.h"
-#include "course_view.h"
-#include "guide.h"
-#include "ical.h"
-#include "markdown.h"
-#include "pager.h"
-#include "plan.h"
-#include "roadmap.h"
-#include "study.h"
 
 extern const struct command cmd_plan;
 

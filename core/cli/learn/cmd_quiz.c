@@ -6,15 +6,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "cmd.h"
-#include "files.h"
-#include "node_copy.h"
-#include "run_command.h"
-#include "style.h"
-#include "subprocess.h"
-#include "text.h"
-#include "write_confinement.h"
+#include "base/files.h"
+#include "base/style.h"
+#include "base/subprocess.h"
+#include "base/text.h"
+#include "base/write_confinement.h"
+#include "cli/command/cmd.h"
+#include "quiz/node_copy.h"
+#include "sandbox/box.h"
+#include "scenario/run_command.h"
 
 extern const struct command cmd_quiz;
 

@@ -7,17 +7,17 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "changes.h"
-#include "cmd.h"
-#include "exercise.h"
-#include "files.h"
-#include "hint_topic.h"
-#include "language.h"
-#include "road.h"
-#include "server_lab.h"
-#include "style.h"
-#include "workspace_labs.h"
-#include "workspace.h"
+#include "learner/study/changes.h"
+#include "cli/command/cmd.h"
+#include "learner/workspace/exercise.h"
+#include "base/files.h"
+#include "learner/progress/hint_topic.h"
+#include "learner/workspace/language.h"
+#include "learner/progress/road.h"
+#include "judge/folder/server_lab.h"
+#include "base/style.h"
+#include "learner/workspace/workspace_labs.h"
+#include "base/workspace.h"
 
 extern const struct command cmd_reset;
 

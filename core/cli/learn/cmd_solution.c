@@ -2,14 +2,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cmd.h"
-#include "catalogue.h"
-#include "markdown.h"
-#include "pager.h"
-#include "reference.h"
-#include "road.h"
-#include "server_lab.h"
-#include "walk.h"
+#include "cli/command/cmd.h"
+#include "learner/catalogue/catalogue.h"
+#include "base/markdown.h"
+#include "base/pager.h"
+#include "learner/workspace/reference.h"
+#include "learner/progress/road.h"
+#include "judge/folder/server_lab.h"
+#include "learner/lessons/walk.h"
 
 extern const struct command cmd_solution;
 

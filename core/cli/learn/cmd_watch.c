@@ -7,12 +7,12 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "cmd.h"
-#include "hint_topic.h"
-#include "markdown.h"
-#include "study.h"
-#include "study_programs.h"
-#include "workspace_labs.h"
+#include "base/markdown.h"
+#include "cli/command/cmd.h"
+#include "learner/progress/hint_topic.h"
+#include "learner/study/study.h"
+#include "learner/study/study_programs.h"
+#include "learner/workspace/workspace_labs.h"
 
 #define CLEAR_SCREEN "\033[H\033[J"
 

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "runfile.h"
+#include "export/runfile.h"
+#include "learner/catalogue/catalogue.h"
 
 static void count_traffic(struct candidate *c)
 {

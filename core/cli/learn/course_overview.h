@@ -4,8 +4,8 @@
 
 #include <time.h>
 
-#include "standing.h"
-#include "style.h"
+#include "base/style.h"
+#include "learner/progress/standing.h"
 
 /* --- assignment_list.c: `dlab list` in a course. The progress may be NULL --- */
 /* Appends a line for each assignment, the late policy, and the total without a final newline. */

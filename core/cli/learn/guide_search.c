@@ -2,17 +2,17 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "cmd.h"
-#include "compare.h"
-#include "course_view.h"
-#include "file_list.h"
-#include "guide.h"
-#include "lesson_view.h"
-#include "manual.h"
-#include "shorten.h"
-#include "text.h"
-#include "verdict_layout.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "cli/command/cmd.h"
+#include "course/course_view.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
+#include "learner/lessons/manual.h"
+#include "verdict/verdict_layout.h"
 
 enum { INDENT = 4, EXCERPT_ROWS = 2 };
 

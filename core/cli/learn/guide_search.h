@@ -5,8 +5,8 @@
 #ifndef DLAB_GUIDE_SEARCH_H
 #define DLAB_GUIDE_SEARCH_H
 
-#include "base.h"
-#include "style.h"
+#include "base/base.h"
+#include "base/style.h"
 
 /* Appends the best sections, each with the command that shows it, its headings and an excerpt. Some may lack a word.
  * Returns 1 if a section has all the words, 0 if none has, or -1 and an error. */

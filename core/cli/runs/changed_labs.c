@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "language.h"
-#include "locked_folder.h"
-#include "look.h"
-#include "out_of_memory.h"
-#include "output_file.h"
-#include "road.h"
-#include "scratch.h"
-#include "server_lab.h"
+#include "base/files.h"
+#include "base/locked_folder.h"
+#include "base/out_of_memory.h"
+#include "base/scratch.h"
+#include "export/output_file.h"
+#include "grade/score/look.h"
+#include "judge/folder/server_lab.h"
+#include "learner/progress/road.h"
+#include "learner/workspace/language.h"
 
 /* Only the last word counts, because the flags before it differ between releases. */
 static bool names_same_file(const json_t *a, const json_t *b)

@@ -2,9 +2,9 @@
 #ifndef DLAB_CHANGED_LABS_H
 #define DLAB_CHANGED_LABS_H
 
-#include "cmd.h"
-#include "report.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "report/report.h"
 
 /* 1 if the lab's folder has a source file that is not a starter's, or dlab.json names another program. White space
  * does not count. 0 if not, or -1 and an error. */

@@ -2,16 +2,16 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "check_result.h"
-#include "cmd.h"
-#include "consistency.h"
-#include "encoding.h"
-#include "files.h"
-#include "ops_file.h"
-#include "output_file.h"
-#include "style.h"
-#include "text.h"
-#include "workspace.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "base/style.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "export/check_result.h"
+#include "export/output_file.h"
+#include "judge/check/consistency.h"
+#include "judge/check/ops_file.h"
 
 extern const struct command cmd_check;
 

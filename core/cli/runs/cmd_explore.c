@@ -1,16 +1,16 @@
 /* cmd_explore.c - `dlab explore`: search a lab's fault schedules for one that breaks the node. */
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "cmd.h"
-#include "course_view.h"
-#include "explorer.h"
-#include "fallback.h"
-#include "file_list.h"
+#include "base/file_list.h"
+#include "cli/command/cmd.h"
+#include "course/course_view.h"
+#include "explore/explorer.h"
+#include "judge/folder/server_lab.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/workspace_labs.h"
+#include "report/report.h"
+#include "runner/fallback.h"
 #include "node_choice.h"
-#include "report.h"
-#include "server_lab.h"
-#include "workspace_labs.h"
 
 extern const struct command cmd_explore;
 

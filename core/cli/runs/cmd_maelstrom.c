@@ -2,16 +2,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "explain.h"
-#include "fallback.h"
-#include "maelstrom.h"
+#include "base/sdk_version.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "export/maelstrom_store.h"
+#include "judge/maelstrom/maelstrom.h"
+#include "process/status_line.h"
+#include "report/report.h"
+#include "runner/fallback.h"
+#include "verdict/explain.h"
 #include "maelstrom_options.h"
-#include "maelstrom_store.h"
-#include "report.h"
-#include "sdk_version.h"
-#include "status_line.h"
-#include "text.h"
-#include "workspace.h"
 
 extern const struct command cmd_maelstrom;
 

@@ -7,18 +7,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "fault_effect.h"
-#include "live_report.h"
-#include "live_workloads.h"
-#include "monitor.h"
-#include "request_examples.h"
-#include "save_replay.h"
-#include "scenario_syntax.h"
-#include "served_run.h"
-#include "server_node.h"
-#include "session_state.h"
-#include "text.h"
-#include "typed_command.h"
+#include "base/text.h"
+#include "fabric/server_node.h"
+#include "judge/play/live/live_workloads.h"
+#include "judge/play/live/monitor.h"
+#include "judge/play/live/request_examples.h"
+#include "scenario/scenario_syntax.h"
+#include "serve/served_run.h"
+#include "session/fault_effect.h"
+#include "session/save_replay.h"
+#include "session/session_state.h"
+#include "session/typed_command.h"
+#include "verdict/live_report.h"
 
 enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000,
        LINE_LIMIT = 2 * LINE_MAX_BYTES,

@@ -5,15 +5,15 @@
 #ifndef DLAB_CMD_RUN_SESSION_H
 #define DLAB_CMD_RUN_SESSION_H
 
-#include "cmd.h"
-#include "data_folder.h"
-#include "folds.h"
-#include "live_command.h"
-#include "live_notices.h"
+#include "base/text_input.h"
+#include "cli/command/cmd.h"
+#include "judge/play/live/live_command.h"
+#include "scenario/scenario_save.h"
+#include "services/data_folder.h"
+#include "session/live_notices.h"
+#include "trace/folds.h"
+#include "trace/rows.h"
 #include "node_code.h"
-#include "rows.h"
-#include "scenario_save.h"
-#include "text_input.h"
 
 /* Of an earlier run: what was typed, and after which event at which time. */
 struct session_line {

@@ -15,13 +15,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "arena.h"
-#include "cmd.h"
-#include "jobs.h"
-#include "temp_folder.h"
-#include "ticks.h"
-#include "vtime.h"
-#include "workspace.h"
+#include "base/arena.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "runner/jobs.h"
+#include "vtime/temp_folder.h"
+#include "vtime/ticks.h"
+#include "vtime/vtime.h"
 
 extern const struct command cmd_warp;
 extern char **environ;

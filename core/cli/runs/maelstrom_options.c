@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "arguments.h"
-#include "files.h"
+#include "base/files.h"
+#include "cli/command/arguments.h"
 
 extern const struct command cmd_maelstrom;
 

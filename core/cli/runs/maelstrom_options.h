@@ -2,8 +2,8 @@
 #ifndef DLAB_MAELSTROM_OPTIONS_H
 #define DLAB_MAELSTROM_OPTIONS_H
 
-#include "cmd.h"
-#include "maelstrom.h"
+#include "cli/command/cmd.h"
+#include "judge/maelstrom/maelstrom.h"
 
 /* The strings are borrowed from argv. */
 struct maelstrom_command {

@@ -1,7 +1,7 @@
 #include "maelstrom_options.h"
 
-#include "workload_labs.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/lab/workload_labs.h"
 
 static const char *const maelstrom_options[] = {
 	"--workload", "--bin", "--node-count", "--time-limit", "--rate", "--concurrency", "--nemesis", "--latency",

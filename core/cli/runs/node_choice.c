@@ -9,12 +9,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "changes.h"
-#include "exercise.h"
-#include "files.h"
-#include "road.h"
-#include "sdk_version.h"
+#include "base/files.h"
+#include "base/sdk_version.h"
+#include "learner/progress/road.h"
+#include "learner/study/changes.h"
+#include "learner/workspace/exercise.h"
+#include "sandbox/box.h"
 
 static const struct lab *next_lab(const struct workspace *w)
 {

@@ -3,9 +3,9 @@
 #ifndef DLAB_NODE_CHOICE_H
 #define DLAB_NODE_CHOICE_H
 
-#include "cmd.h"
-#include "lab.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "judge/lab/lab.h"
 
 /* The lab that is named, or inferred from the folder (arguments.h); else the first that is not passed yet. */
 int choose_lab(const struct command *, const struct cmd_words *, const struct workspace *, const struct lab **);

@@ -8,12 +8,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "catalogue.h"
-#include "changes.h"
-#include "files.h"
+#include "base/files.h"
+#include "base/subprocess.h"
+#include "fabric/server_node.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/study/changes.h"
 #include "node_choice.h"
-#include "server_node.h"
-#include "subprocess.h"
 
 enum { LOOK_EVERY_MS = 300, BUILD_OUTPUT_MAX = 1 << 15 };
 

@@ -8,8 +8,8 @@
 
 #include <sys/types.h>
 
-#include "file_list.h"
-#include "workspace.h"
+#include "base/file_list.h"
+#include "base/workspace.h"
 
 struct node_code {
 	struct arena arena;       /* owns the strings */

@@ -10,9 +10,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "cmd.h"
-#include "rebuild.h"
-#include "subprocess.h"
+#include "base/subprocess.h"
+#include "cli/command/cmd.h"
+#include "runner/reruns/rebuild.h"
 
 enum { NICENESS = 10, POLL_MS = 50, CLEANUP_MS = 3000 };
 

@@ -1,8 +1,8 @@
 #include "cmd_run_session.h"
 
-#include "catalogue.h"
-#include "files.h"
-#include "initial_state.h"
+#include "base/files.h"
+#include "judge/play/live/initial_state.h"
+#include "learner/catalogue/catalogue.h"
 
 extern const struct command cmd_run;
 

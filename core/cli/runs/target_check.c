@@ -6,16 +6,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cmd.h"
-#include "live_workloads.h"
-#include "node_fingerprint.h"
-#include "report.h"
-#include "status_line.h"
-#include "target_faults.h"
-#include "test_process.h"
-#include "text.h"
-#include "workspace.h"
-#include "workspace_course.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "bench/target_faults.h"
+#include "cli/command/cmd.h"
+#include "course/workspace_course.h"
+#include "judge/play/live/live_workloads.h"
+#include "learner/study/test_process.h"
+#include "process/status_line.h"
+#include "report/report.h"
+#include "runner/node_fingerprint.h"
 
 enum { POLL_MS = 50 };
 

@@ -6,8 +6,8 @@
 #ifndef DLAB_TARGET_CHECK_H
 #define DLAB_TARGET_CHECK_H
 
-#include "bench.h"
-#include "style.h"
+#include "base/style.h"
+#include "bench/bench.h"
 
 enum target_outcome {
 	TARGET_NO_RESULT, TARGET_TOO_SLOW, TARGET_FAILED_UNDER_LOAD, TARGET_FAILED_TESTS, TARGET_CODE_CHANGED, TARGET_MET

@@ -4,22 +4,22 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "catalogue.h"
-#include "cmd.h"
-#include "exercise.h"
-#include "files.h"
-#include "hints_file.h"
-#include "lab_file.h"
-#include "lab_folder.h"
-#include "lab_search.h"
-#include "lesson_rules.h"
-#include "node_names.h"
-#include "reference.h"
-#include "report.h"
-#include "scratch.h"
-#include "server_lab.h"
-#include "trials.h"
-#include "workspace_labs.h"
+#include "base/files.h"
+#include "base/scratch.h"
+#include "cli/command/cmd.h"
+#include "judge/folder/lab_file.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/folder/server_lab.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/lab_search.h"
+#include "learner/lessons/hints_file.h"
+#include "learner/lessons/lesson_rules.h"
+#include "learner/workspace/exercise.h"
+#include "learner/workspace/reference.h"
+#include "learner/workspace/workspace_labs.h"
+#include "report/report.h"
+#include "runner/trials.h"
+#include "scenario/node_names.h"
 
 extern const struct command cmd_check_lab;
 

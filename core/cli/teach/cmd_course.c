@@ -2,16 +2,16 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "authoring_examples.h"
+#include "authoring/authoring_examples.h"
+#include "authoring/course_checks.h"
+#include "authoring/course_update.h"
+#include "base/files.h"
+#include "base/style.h"
+#include "base/text.h"
+#include "course/course_view.h"
+#include "course/workspace_course.h"
+#include "runner/trials.h"
 #include "cmd_course.h"
-#include "course_checks.h"
-#include "course_update.h"
-#include "course_view.h"
-#include "files.h"
-#include "style.h"
-#include "text.h"
-#include "trials.h"
-#include "workspace_course.h"
 
 extern const struct command cmd_course;
 

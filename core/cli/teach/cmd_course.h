@@ -2,8 +2,8 @@
 #ifndef DLAB_CMD_COURSE_H
 #define DLAB_CMD_COURSE_H
 
-#include "cmd.h"
-#include "course.h"
+#include "cli/command/cmd.h"
+#include "course/course.h"
 
 /* --- course_review.c: the report of `dlab course check`, for the followed course --- */
 /* Appends the assignments and the files that students get, and what they do not get. */

@@ -1,16 +1,16 @@
 
 #include <stdlib.h>
 
-#include "assignments.h"
+#include "authoring/course_checks.h"
+#include "authoring/package_manifest.h"
+#include "base/files.h"
+#include "course/course_copy.h"
+#include "course/workspace_course.h"
+#include "grade/publish/package/package.h"
+#include "grade/score/assignments.h"
+#include "learner/catalogue/lab_search.h"
 #include "cmd_course.h"
 #include "cmd_grade.h"
-#include "course_checks.h"
-#include "course_copy.h"
-#include "files.h"
-#include "lab_search.h"
-#include "package.h"
-#include "package_manifest.h"
-#include "workspace_course.h"
 
 enum { SEEDS_MAX = 100000 };
 

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "authoring/course_checks.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
+#include "grade/publish/package/package.h"
 #include "cmd_grade.h"
-#include "course_checks.h"
-#include "files.h"
-#include "identity.h"
-#include "package.h"
 
 /* A value that was pasted, or read from a file, often ends in a line break. */
 static const char *trimmed(struct arena *a, const char *text)

@@ -2,12 +2,12 @@
 #ifndef DLAB_CMD_GRADE_H
 #define DLAB_CMD_GRADE_H
 
-#include "cmd.h"
-#include "export_check.h"
-#include "grader.h"
-#include "scenario_set.h"
-#include "semester_update.h"
-#include "style.h"
+#include "base/style.h"
+#include "cli/command/cmd.h"
+#include "grade/publish/export_check/export_check.h"
+#include "grade/score/grader.h"
+#include "grade/score/semester_update.h"
+#include "learner/catalogue/scenario_set.h"
 
 /* --- cmd_grade_runs.c: the options of `dlab grade` that list or amend its earlier runs --- */
 /* Ends the command of a run that only recomputed the scores. */

@@ -4,11 +4,11 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
-#include "canvas.h"
-#include "identity.h"
-#include "roster.h"
-#include "semester_teams.h"
-#include "wall_clock.h"
+#include "base/wall_clock.h"
+#include "grade/canvas/canvas.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/score/semester_teams.h"
 
 static void set_excuse(struct grade_session *s, json_t *row, const char *lab, const char *excuse)
 {

@@ -1,15 +1,15 @@
 #include "cmd_grade.h"
 
-#include "assignments.h"
-#include "files.h"
-#include "lab_search.h"
-#include "lesson_rules.h"
-#include "lesson_view.h"
-#include "markdown_source.h"
-#include "registry.h"
-#include "rubric.h"
-#include "stranger.h"
-#include "trials.h"
+#include "base/files.h"
+#include "base/markdown_source.h"
+#include "grade/score/assignments.h"
+#include "grade/score/rubric.h"
+#include "judge/lab/registry.h"
+#include "learner/catalogue/lab_search.h"
+#include "learner/lessons/lesson_rules.h"
+#include "learner/lessons/lesson_view.h"
+#include "process/stranger.h"
+#include "runner/trials.h"
 
 enum { LESSON_BYTES = 1 << 20 };
 

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "identity.h"
-#include "lateness.h"
-#include "roster.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/score/lateness.h"
 
 static bool is_inside(const char *path, const char *folder)
 {

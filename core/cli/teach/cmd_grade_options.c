@@ -2,13 +2,13 @@
 
 #include <stdlib.h>
 
-#include "canvas.h"
-#include "package.h"
-#include "push.h"
-#include "rubric.h"
-#include "trials.h"
-#include "workspace.h"
-#include "workspace_course.h"
+#include "base/workspace.h"
+#include "course/workspace_course.h"
+#include "grade/canvas/canvas.h"
+#include "grade/publish/package/package.h"
+#include "grade/publish/push.h"
+#include "grade/score/rubric.h"
+#include "runner/trials.h"
 
 enum { JOBS_MAX = 64, SEEDS_MAX = 100000, PARTS_MAX = 1000 };
 

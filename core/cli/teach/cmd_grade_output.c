@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "assignments.h"
-#include "identity.h"
-#include "rubric.h"
-#include "score_changes.h"
-#include "text.h"
+#include "base/text.h"
+#include "grade/intake/people/identity.h"
+#include "grade/publish/score_changes.h"
+#include "grade/score/assignments.h"
+#include "grade/score/rubric.h"
 
 enum { BAR = 20, NAME_COLUMNS = 24, NAMES_SHOWN = 12 };
 

@@ -2,13 +2,13 @@
 
 #include <stdio.h>
 
-#include "forms.h"
-#include "grade_runs.h"
-#include "identity.h"
-#include "ledger_replay.h"
-#include "pending_entries.h"
-#include "semester_attempts.h"
-#include "student_data.h"
+#include "grade/intake/people/identity.h"
+#include "grade/publish/forms.h"
+#include "grade/publish/ledger/ledger_replay.h"
+#include "grade/publish/ledger/student_data.h"
+#include "grade/publish/pending_entries.h"
+#include "grade/score/grade_runs.h"
+#include "grade/score/semester_attempts.h"
 
 bool grade_amends(const struct grade_amendment *a)
 {

@@ -4,15 +4,15 @@
 #include <dirent.h>
 #include <stdlib.h>
 
-#include "authoring_examples.h"
-#include "catalogue.h"
-#include "cmd.h"
-#include "files.h"
-#include "lab_folder.h"
-#include "lab_search.h"
-#include "manual.h"
-#include "template.h"
-#include "workspace.h"
+#include "authoring/authoring_examples.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "judge/folder/lab_folder.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/lab_search.h"
+#include "learner/lessons/manual.h"
+#include "learner/workspace/template.h"
 
 extern const struct command cmd_new_lab;
 

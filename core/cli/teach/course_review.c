@@ -2,18 +2,18 @@
 
 #include <stdlib.h>
 
-#include "authoring_examples.h"
-#include "catalogue.h"
+#include "authoring/authoring_examples.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "course/course_copy.h"
+#include "course/course_lesson.h"
+#include "course/course_text.h"
+#include "course/course_view.h"
+#include "judge/lab/registry.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
+#include "learner/lessons/guide.h"
 #include "cmd_grade.h"
-#include "course_copy.h"
-#include "course_lesson.h"
-#include "course_text.h"
-#include "course_view.h"
-#include "files.h"
-#include "guide.h"
-#include "registry.h"
-#include "roadmap.h"
-#include "workspace.h"
 
 /* --- what students see --- */
 

@@ -2,16 +2,16 @@
 
 #include <stdlib.h>
 
-#include "cmd.h"
-#include "course_checks.h"
-#include "file_list.h"
-#include "files.h"
-#include "lab_search.h"
-#include "package.h"
-#include "reference.h"
-#include "registry.h"
-#include "scenario_files.h"
-#include "subprocess.h"
+#include "authoring/course_checks.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/subprocess.h"
+#include "cli/command/cmd.h"
+#include "grade/publish/package/package.h"
+#include "judge/lab/registry.h"
+#include "judge/play/live/scenario_files.h"
+#include "learner/catalogue/lab_search.h"
+#include "learner/workspace/reference.h"
 
 #define DEMO "demo" SCENARIO_EXTENSION
 

@@ -12,14 +12,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cmd.h"
-#include "compare.h"
-#include "db_file.h"
-#include "docker_sweep.h"
-#include "files.h"
-#include "locked_folder.h"
-#include "scratch.h"
-#include "workspace.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/locked_folder.h"
+#include "base/scratch.h"
+#include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "docker/docker_sweep.h"
+#include "trace/store/db_file.h"
 
 extern const struct command cmd_clean;
 

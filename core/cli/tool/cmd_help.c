@@ -1,9 +1,9 @@
 /* cmd_help.c - `dlab help`: the commands, or one of them. */
 #include <stdio.h>
 
-#include "catalogue.h"
-#include "cmd.h"
-#include "manual.h"
+#include "cli/command/cmd.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/lessons/manual.h"
 
 extern const struct command cmd_help;
 

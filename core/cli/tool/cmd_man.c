@@ -1,8 +1,8 @@
 /* cmd_man.c - `dlab man`: the man page, made from the same tables as the program. */
 #include <stdio.h>
 
-#include "catalogue.h"
-#include "cmd.h"
+#include "cli/command/cmd.h"
+#include "learner/catalogue/catalogue.h"
 
 extern const struct command cmd_man;
 

@@ -3,13 +3,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "code_findings.h"
-#include "files.h"
-#include "scratch.h"
-#include "store.h"
-#include "subprocess.h"
-#include "text.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/scratch.h"
+#include "base/subprocess.h"
+#include "base/text.h"
+#include "base/workspace.h"
+#include "trace/store/store.h"
+#include "verdict/code_findings.h"
 
 enum { REPORT_MAX = 1 << 20, LINE_COLUMNS = 200 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_DOCTOR_TRIALS_H
 #define DLAB_DOCTOR_TRIALS_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Writes a run file in the folder, and reads it back. */
 int doctor_try_store(const char *folder, struct err *);

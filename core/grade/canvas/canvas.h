@@ -2,9 +2,9 @@
 #ifndef DLAB_CANVAS_H
 #define DLAB_CANVAS_H
 
-#include "arena.h"
-#include "json.h"
-#include "libcurl.h"
+#include "base/arena.h"
+#include "base/json.h"
+#include "net/libcurl.h"
 
 /* --- canvas_client.c: HTTP requests for one Canvas assignment, with retries.
  *

@@ -1,8 +1,8 @@
 #include "canvas.h"
 
-#include "identity.h"
-#include "platform.h"
-#include "records.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/platform.h"
+#include "grade/intake/records.h"
 
 #define INCLUDE "include%5B%5D="
 #define DETAILS INCLUDE "submission_history&" INCLUDE "submission_comments&" INCLUDE "user&" INCLUDE "group"

@@ -4,8 +4,8 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "compare.h"
-#include "records.h"
+#include "base/compare.h"
+#include "grade/intake/records.h"
 
 enum { TRIES = 6, TIMEOUT_S = 30, UPLOAD_TIMEOUT_S = 120, REPLY_BYTES = 64 << 20 };
 enum { BACKOFF_US = 100000, WAIT_MAX_S = 300, WAIT_QUIETLY_S = 5 };

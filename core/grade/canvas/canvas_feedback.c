@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "records.h"
+#include "base/compare.h"
+#include "grade/intake/records.h"
 
 #define FILE_PREFIX "dlab-feedback-"
 #define FILE_SUFFIX "-points.html"

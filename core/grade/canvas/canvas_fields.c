@@ -1,7 +1,7 @@
 #include "canvas.h"
 
-#include "file_list.h"
-#include "timestamp.h"
+#include "base/file_list.h"
+#include "grade/intake/timestamp.h"
 
 static bool is_flag(const json_t *value)
 {

@@ -2,8 +2,8 @@
 
 #include <math.h>
 
-#include "records.h"
-#include "shorten.h"
+#include "base/shorten.h"
+#include "grade/intake/records.h"
 
 enum { MESSAGE_BYTES = 300 };
 

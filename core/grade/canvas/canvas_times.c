@@ -3,11 +3,11 @@
 #include <math.h>
 #include <strings.h>
 
-#include "file_list.h"
-#include "identity.h"
-#include "lateness.h"
-#include "records.h"
-#include "timestamp.h"
+#include "base/file_list.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
+#include "grade/score/lateness.h"
 
 enum { DAYS_MAX = 10000 };
 

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "records.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "grade/intake/records.h"
 
 static const char *const system_files[] = {
 	"/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", /* Fedora, Red Hat */

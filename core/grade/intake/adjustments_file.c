@@ -3,10 +3,10 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/file_list.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
 #include "csv.h"
-#include "file_list.h"
-#include "files.h"
-#include "identity.h"
 #include "records.h"
 
 enum { FILE_BYTES = 16 << 20, POINTS_LIMIT = 1000000 };

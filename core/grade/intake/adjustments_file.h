@@ -16,7 +16,7 @@
 #ifndef DLAB_ADJUSTMENTS_FILE_H
 #define DLAB_ADJUSTMENTS_FILE_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* The reason of a row that gives none. */
 #define NO_REASON "no comment"

@@ -1,6 +1,6 @@
 #include "archives.h"
 
-#include "install_advice.h"
+#include "base/install_advice.h"
 
 int archives_load(struct archives *lib, struct err *e)
 {

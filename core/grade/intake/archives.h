@@ -6,8 +6,8 @@
 #include <archive.h>
 #include <archive_entry.h>
 
-#include "base.h"
-#include "shared_library.h"
+#include "base/base.h"
+#include "net/shared_library.h"
 
 #define ARCHIVE_FUNCTIONS(X) \
 	X(archive_entry_filetype) X(archive_entry_free) X(archive_entry_hardlink) X(archive_entry_new) \

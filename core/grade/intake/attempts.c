@@ -4,7 +4,7 @@
 #include <regex.h>
 #include <stdlib.h>
 
-#include "identity.h"
+#include "grade/intake/people/identity.h"
 #include "records.h"
 
 enum { NAMES_SHOWN = 6, SCHEME_MIN = 4 };

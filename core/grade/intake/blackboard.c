@@ -2,9 +2,9 @@
 
 #include <fnmatch.h>
 
-#include "encoding.h"
-#include "files.h"
-#include "identity.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
 #include "records.h"
 
 #define MARKER "_attempt_"

@@ -1,7 +1,7 @@
 #include "locate.h"
 
-#include "cargo_workspace.h"
-#include "files.h"
+#include "base/cargo_workspace.h"
+#include "base/files.h"
 #include "starter_kit.h"
 
 #define SDK_DEPENDENCY "dlab = { path = \"..\" }"

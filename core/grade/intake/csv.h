@@ -2,7 +2,7 @@
 #ifndef DLAB_CSV_H
 #define DLAB_CSV_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* Returns an owned array of rows, each an array of trimmed strings. `text` must be UTF-8.
  * NULL and an error if a quoted field is not closed. */

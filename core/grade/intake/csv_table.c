@@ -3,11 +3,11 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/encoding.h"
+#include "base/file_list.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
 #include "csv.h"
-#include "encoding.h"
-#include "file_list.h"
-#include "identity.h"
-#include "person_name.h"
 #include "records.h"
 
 enum { HEADER_ROWS = 30, LONG_HEADING = 8 };

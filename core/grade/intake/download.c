@@ -5,9 +5,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "encoding.h"
-#include "files.h"
-#include "identity.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
 #include "locate.h"
 #include "platform.h"
 #include "records.h"

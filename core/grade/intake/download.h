@@ -2,7 +2,7 @@
 #ifndef DLAB_DOWNLOAD_H
 #define DLAB_DOWNLOAD_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 #include "submission.h"
 
 struct download_options {

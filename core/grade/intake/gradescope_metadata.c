@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <yaml.h>
 
-#include "encoding.h"
-#include "files.h"
-#include "identity.h"
-#include "install_advice.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
+#include "base/install_advice.h"
 #include "records.h"
-#include "shared_library.h"
+#include "net/shared_library.h"
 #include "platform.h"
 #include "timestamp.h"
 

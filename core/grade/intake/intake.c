@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 #include "records.h"
 
 enum { NESTING_MAX = 4, REPAIRS_MAX = 40 };

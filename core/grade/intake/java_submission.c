@@ -1,6 +1,6 @@
 #include "locate.h"
 
-#include "files.h"
+#include "base/files.h"
 #include "starter_kit.h"
 
 const char *java_submission_folder(struct intake *in)

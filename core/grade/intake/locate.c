@@ -4,12 +4,12 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "encoding.h"
-#include "files.h"
-#include "language_table.h"
-#include "registry.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "base/language_table.h"
+#include "base/workspace.h"
+#include "judge/lab/registry.h"
 #include "starter_kit.h"
-#include "workspace.h"
 
 bool locate_is_named(const char *name, const char *lab)
 {

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "file_list.h"
-#include "identity.h"
-#include "person_name.h"
+#include "base/file_list.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
 #include "records.h"
 #include "timestamp.h"
 

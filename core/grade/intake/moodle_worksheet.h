@@ -14,7 +14,7 @@
 #ifndef DLAB_MOODLE_WORKSHEET_H
 #define DLAB_MOODLE_WORKSHEET_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* These fields say why the time of submission, or one of the other dates, could not be read. */
 #define UNREADABLE_TIME "unreadable_time"

@@ -2,7 +2,7 @@
 #ifndef DLAB_OUTPUT_FOLDER_H
 #define DLAB_OUTPUT_FOLDER_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* --- folder_lock.c: lets one `dlab grade` at a time use an output folder, also from different hosts.
  *

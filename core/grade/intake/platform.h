@@ -8,8 +8,8 @@
 #ifndef DLAB_PLATFORM_H
 #define DLAB_PLATFORM_H
 
-#include "file_list.h"
-#include "json.h"
+#include "base/file_list.h"
+#include "base/json.h"
 
 #define GRADESCOPE_METADATA "submission_metadata.yml"
 /* Stands for the number that Moodle's "Default group" lacks. */

@@ -2,7 +2,7 @@
 #ifndef DLAB_RECORDS_H
 #define DLAB_RECORDS_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* For a call whose result says enough. */
 #define IGNORED_ERROR (&(struct err){ "" })

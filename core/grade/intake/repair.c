@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "encoding.h"
-#include "files.h"
+#include "base/encoding.h"
+#include "base/files.h"
 #include "records.h"
 #include "starter_kit.h"
 

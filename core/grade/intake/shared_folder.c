@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "file_list.h"
-#include "files.h"
+#include "base/file_list.h"
+#include "base/files.h"
 #include "records.h"
 
 static bool is_shared(const char *folder, struct stat *st)

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "language_table.h"
+#include "base/files.h"
+#include "base/language_table.h"
+#include "base/subprocess.h"
+#include "base/workspace.h"
 #include "records.h"
-#include "subprocess.h"
-#include "workspace.h"
 
 enum { SOURCE_BYTES = 1 << 20 };
 

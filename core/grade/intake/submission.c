@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/encoding.h"
+#include "base/files.h"
 #include "archives.h"
-#include "encoding.h"
-#include "files.h"
 #include "records.h"
 
 enum { DEPTH_MAX = 32, PEEK_MAX = 1000, BLOCK = 64 * 1024 };

@@ -8,8 +8,8 @@
 
 #include <sys/types.h>
 
-#include "file_list.h"
-#include "json.h"
+#include "base/file_list.h"
+#include "base/json.h"
 
 enum { SUBMISSION_BYTES = 256 << 20, SUBMISSION_FILES = 20000 };
 

@@ -1,8 +1,8 @@
 
 #include <stdlib.h>
 
+#include "base/files.h"
 #include "csv.h"
-#include "files.h"
 #include "timestamp.h"
 
 enum { TIMES_BYTES = 16 << 20, DAYS_MAX = 10000 };

@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "file_list.h"
+#include "base/file_list.h"
 #include "records.h"
 
 enum { YEAR_MIN = 1970, CENTURY = 2000, SHORT_YEAR_MIN = 25, MONTHS = 12, WORD_MAX = 24 };

@@ -9,7 +9,7 @@
 #ifndef DLAB_TIMESTAMP_H
 #define DLAB_TIMESTAMP_H
 
-#include "json.h"
+#include "base/json.h"
 
 struct timestamp {
 	int64_t seconds; /* since 1970, in UTC; without a zone, as if the clock had shown UTC */

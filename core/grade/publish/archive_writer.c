@@ -4,8 +4,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "file_list.h"
-#include "files.h"
+#include "base/file_list.h"
+#include "base/files.h"
 
 enum { FILE_MAX = 1 << 28 };
 

@@ -3,8 +3,8 @@
 #ifndef DLAB_ARCHIVE_WRITER_H
 #define DLAB_ARCHIVE_WRITER_H
 
-#include "archives.h"
-#include "arena.h"
+#include "base/arena.h"
+#include "grade/intake/archives.h"
 
 struct archive_writer {
 	struct arena arena; /* for the caller's paths too */

@@ -2,18 +2,18 @@
 
 #include <stdlib.h>
 
-#include "adjustments.h"
-#include "assignments.h"
-#include "compare.h"
-#include "encoding.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/assignments.h"
+#include "grade/score/grader.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_scores.h"
 #include "forms.h"
 #include "grade_html.h"
-#include "grader.h"
-#include "identity.h"
-#include "records.h"
-#include "semester_attempts.h"
-#include "semester_scores.h"
 #include "student_pages.h"
 
 enum { BINS = 10, TESTS_SHOWN = 10, NAMES_SHOWN = 5, DIGEST_BYTES_MAX = 4096 };

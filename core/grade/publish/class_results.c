@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
-#include "absences.h"
-#include "adjustments.h"
-#include "csv.h"
-#include "identity.h"
-#include "lab_tests.h"
-#include "records.h"
-#include "roster.h"
-#include "semester_scores.h"
-#include "semester_teams.h"
+#include "grade/intake/csv.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
+#include "grade/score/absences.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/lab_tests.h"
+#include "grade/score/semester_scores.h"
+#include "grade/score/semester_teams.h"
 
 uint64_t semester_named_labs(const struct semester *t)
 {

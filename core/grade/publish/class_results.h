@@ -3,7 +3,7 @@
 #ifndef DLAB_CLASS_RESULTS_H
 #define DLAB_CLASS_RESULTS_H
 
-#include "semester.h"
+#include "grade/score/semester.h"
 
 enum { CLASS_LABS_MAX = SEMESTER_LABS_MAX };
 

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "identity.h"
-#include "records.h"
-#include "semester_scores.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/score/semester_scores.h"
 
 enum { NAME_BYTES_MAX = 200 };
 

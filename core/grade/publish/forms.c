@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "assignments.h"
-#include "files.h"
-#include "grade_ledger.h"
-#include "lab_tests.h"
-#include "registry.h"
-#include "rubric.h"
+#include "base/files.h"
+#include "grade/score/assignments.h"
+#include "grade/score/grade_ledger.h"
+#include "grade/score/lab_tests.h"
+#include "grade/score/rubric.h"
+#include "judge/lab/registry.h"
 
 enum { REPLAY_BYTES = 1 << 30 };
 

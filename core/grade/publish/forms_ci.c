@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "export.h"
-#include "records.h"
+#include "export/export.h"
+#include "grade/intake/records.h"
 
 /* A whole number as such: some readers take no other. */
 static json_t *number(double points)

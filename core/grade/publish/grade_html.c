@@ -1,7 +1,7 @@
 #include "grade_html.h"
 
-#include "export.h"
-#include "gradebook.h"
+#include "export/export.h"
+#include "grade/score/gradebook.h"
 
 static const char css[] =
 	"a{color:inherit}td{overflow-wrap:anywhere}td.n{white-space:nowrap}h3{font-size:1rem;margin:1.5rem 0 .5rem}"

@@ -2,7 +2,7 @@
 #ifndef DLAB_GRADE_HTML_H
 #define DLAB_GRADE_HTML_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* `about` is a line below the title, or NULL. With a nonce, the page may have a script that carries it. */
 void grade_html_begin(struct buf *, const char *title, const char *about, const char *nonce);

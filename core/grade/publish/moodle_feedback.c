@@ -2,13 +2,13 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/files.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
+#include "grade/intake/platform.h"
+#include "grade/intake/records.h"
 #include "archive_writer.h"
-#include "files.h"
-#include "identity.h"
-#include "moodle_worksheet.h"
-#include "person_name.h"
-#include "platform.h"
-#include "records.h"
 #include "student_pages.h"
 
 struct feedback {

@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "assignments.h"
-#include "files.h"
-#include "identity.h"
-#include "records.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/score/assignments.h"
 #include "student_pages.h"
 
 enum { FILE_BYTES = 1 << 30 };

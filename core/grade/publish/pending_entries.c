@@ -1,7 +1,7 @@
 #include "pending_entries.h"
 
-#include "grade_runs.h"
-#include "records.h"
+#include "grade/intake/records.h"
+#include "grade/score/grade_runs.h"
 
 #define SELECT_ENTRIES "SELECT x.id, who, lab, shard, " \
 	"coalesce(json_extract(facts, '$.people'), json_extract(facts, '$.identity.people'), '[]') AS people"

@@ -3,7 +3,7 @@
 #ifndef DLAB_PENDING_ENTRIES_H
 #define DLAB_PENDING_ENTRIES_H
 
-#include "semester.h"
+#include "grade/score/semester.h"
 
 struct pending_entry {
 	const char *id, *who, *lab;

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "canvas.h"
-#include "identity.h"
-#include "records.h"
+#include "grade/canvas/canvas.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
 #include "student_pages.h"
 
 enum { PAGE_FAILURES_MAX = 3 /* students in a row; then the cause is probably the server */ };

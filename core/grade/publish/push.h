@@ -9,7 +9,7 @@
 #ifndef DLAB_PUSH_H
 #define DLAB_PUSH_H
 
-#include "push_plan.h"
+#include "grade/publish/export_check/push_plan.h"
 
 struct push_report {
 	size_t sent;      /* scores that Canvas confirmed (canvas_reply.c) */

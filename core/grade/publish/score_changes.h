@@ -5,7 +5,7 @@
 #ifndef DLAB_SCORE_CHANGES_H
 #define DLAB_SCORE_CHANGES_H
 
-#include "semester.h"
+#include "grade/score/semester.h"
 
 /* An array of {student, person, lab, old, new, reason}, which the term owns. A score is a string: points,
  * "not graded", or empty for missing work. The first results of a lab have "first", which is false if the work is not

@@ -1,8 +1,8 @@
 #include "score_tables.h"
 
-#include "csv.h"
+#include "grade/intake/csv.h"
+#include "grade/intake/people/identity.h"
 #include "forms.h"
-#include "identity.h"
 #include "student_pages.h"
 
 struct table {

@@ -1,10 +1,10 @@
 #include "score_tables.h"
 
-#include "absences.h"
-#include "csv.h"
+#include "grade/intake/csv.h"
+#include "grade/intake/people/identity.h"
+#include "grade/score/absences.h"
+#include "grade/score/semester_attempts.h"
 #include "forms.h"
-#include "identity.h"
-#include "semester_attempts.h"
 
 static const char *const person_columns[][2] = { { "name", "name" }, { "student_number", "number" },
 	{ "login", "login" }, { "email", "email" }, { "section", "section" } };

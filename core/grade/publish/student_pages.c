@@ -2,15 +2,15 @@
 
 #include <unistd.h>
 
-#include "absences.h"
-#include "assignments.h"
-#include "compare.h"
-#include "encoding.h"
+#include "base/compare.h"
+#include "base/encoding.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/score/absences.h"
+#include "grade/score/assignments.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_scores.h"
 #include "forms.h"
-#include "identity.h"
-#include "records.h"
-#include "semester_attempts.h"
-#include "semester_scores.h"
 
 enum { EMBEDDED_REPLAY_BYTES = 1 << 20 /* in one page, so that a class fits an upload limit */ };
 

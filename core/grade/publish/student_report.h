@@ -2,7 +2,7 @@
 #ifndef DLAB_STUDENT_REPORT_H
 #define DLAB_STUDENT_REPORT_H
 
-#include "gradebook.h"
+#include "grade/score/gradebook.h"
 
 struct student_report {
 	const char *who, *folder;

@@ -2,7 +2,7 @@
 #ifndef DLAB_DOWNLOAD_REVIEW_H
 #define DLAB_DOWNLOAD_REVIEW_H
 
-#include "export_check.h"
+#include "grade/publish/export_check/export_check.h"
 
 /* --- missing_work.c: names the students who handed in nothing, and prepares the file that gives them a zero.
  *

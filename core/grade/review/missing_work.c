@@ -3,14 +3,14 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "absences.h"
-#include "adjustments.h"
-#include "csv.h"
-#include "forms.h"
-#include "identity.h"
-#include "roster.h"
-#include "semester_attempts.h"
-#include "semester_teams.h"
+#include "grade/intake/csv.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/publish/forms.h"
+#include "grade/score/absences.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_teams.h"
 
 static bool has_anonymous_work(const struct semester *t, size_t lab)
 {

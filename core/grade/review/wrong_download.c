@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "identity.h"
-#include "platform.h"
-#include "records.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/platform.h"
+#include "grade/intake/records.h"
 
 static const json_t *identity_of(const json_t *entry)
 {

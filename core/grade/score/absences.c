@@ -3,13 +3,13 @@
 #include <strings.h>
 #include <time.h>
 
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
 #include "adjustments.h"
 #include "decisions.h"
-#include "identity.h"
 #include "lateness.h"
-#include "person_name.h"
-#include "records.h"
-#include "roster.h"
 
 #define NOT_DUE_YET "the work is not due yet"
 

@@ -3,14 +3,14 @@
 #include <math.h>
 #include <strings.h>
 
+#include "base/file_list.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
+#include "judge/lab/registry.h"
 #include "absences.h"
 #include "assignments.h"
 #include "decisions.h"
-#include "file_list.h"
-#include "identity.h"
-#include "records.h"
-#include "registry.h"
-#include "roster.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "semester_names.h"

@@ -1,6 +1,6 @@
 #include "assignments.h"
 
-#include "records.h"
+#include "grade/intake/records.h"
 
 static const json_t *entry(const json_t *rubric, const char *name)
 {

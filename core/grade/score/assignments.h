@@ -10,7 +10,7 @@
 #ifndef DLAB_ASSIGNMENTS_H
 #define DLAB_ASSIGNMENTS_H
 
-#include "course.h"
+#include "course/course.h"
 #include "gradebook.h"
 
 /* In the output folder: full reports and replays of hidden tests, in a folder for each submission. */

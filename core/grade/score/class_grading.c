@@ -7,8 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "subprocess.h"
-#include "text.h"
+#include "base/subprocess.h"
+#include "base/text.h"
 
 int class_register(const struct class *c, int part, int parts, const struct lab *const *labs, struct gradebook *book,
 	struct err *e)

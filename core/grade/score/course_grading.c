@@ -1,9 +1,9 @@
 
+#include "base/files.h"
+#include "course/course_copy.h"
+#include "grade/intake/records.h"
+#include "judge/lab/registry.h"
 #include "assignments.h"
-#include "course_copy.h"
-#include "files.h"
-#include "records.h"
-#include "registry.h"
 #include "rubric.h"
 
 enum { LAB_FILE_BYTES = 64 << 20 };

@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
+#include "base/workspace.h"
+#include "grade/intake/adjustments_file.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
+#include "grade/intake/records.h"
 #include "absences.h"
 #include "adjustments.h"
-#include "adjustments_file.h"
 #include "grade_runs.h"
-#include "identity.h"
-#include "person_name.h"
-#include "records.h"
 #include "semester_attempts.h"
-#include "workspace.h"
 
 #define ADDITIVE "adjustment"
 

@@ -2,10 +2,10 @@
 
 #include <stdio.h>
 
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
 #include "adjustments.h"
 #include "grade_runs.h"
-#include "identity.h"
-#include "records.h"
 #include "semester_attempts.h"
 
 /* The lateness of the attempt that counts, and what its tests earned. No decision has these subjects. */

@@ -2,14 +2,14 @@
 
 #include <math.h>
 
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
 #include "decisions.h"
-#include "identity.h"
 #include "lateness.h"
-#include "records.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_teams.h"
-#include "timestamp.h"
 
 enum { DAYS_MAX = 10000 };
 

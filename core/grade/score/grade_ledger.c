@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/file_list.h"
+#include "base/files.h"
+#include "grade/intake/output_folder.h"
+#include "grade/intake/records.h"
 #include "assignments.h"
-#include "file_list.h"
-#include "files.h"
-#include "output_folder.h"
-#include "records.h"
 
 #define OF_LAB " WHERE who = ?1 AND lab = ?2"
 

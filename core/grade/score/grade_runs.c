@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "records.h"
+#include "grade/intake/records.h"
 
 #define NEXT_RUN_NUMBER "(SELECT coalesce(max(number), 0) + 1 FROM runs)"
 

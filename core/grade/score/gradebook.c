@@ -8,11 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "build_id.h"
-#include "db_file.h"
-#include "identity.h"
-#include "lab.h"
-#include "records.h"
+#include "base/build_id.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "judge/lab/lab.h"
+#include "trace/store/db_file.h"
 #include "rubric.h"
 
 enum { BUSY_MS = 20000, FORMAT_VERSION = 7 };

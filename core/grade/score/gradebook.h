@@ -4,9 +4,9 @@
 #ifndef DLAB_GRADEBOOK_H
 #define DLAB_GRADEBOOK_H
 
-#include "arena.h"
-#include "base.h"
-#include "json.h"
+#include "base/arena.h"
+#include "base/base.h"
+#include "base/json.h"
 #include "likeness.h"
 
 struct gradebook;

@@ -5,17 +5,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/language_table.h"
+#include "base/sdk_version.h"
+#include "grade/intake/locate.h"
+#include "grade/intake/starter_kit.h"
+#include "grade/score/toolchain/toolchain.h"
+#include "process/stranger.h"
+#include "sandbox/box.h"
 #include "assignments.h"
-#include "box.h"
-#include "compare.h"
-#include "files.h"
 #include "lab_tests.h"
-#include "language_table.h"
-#include "locate.h"
-#include "sdk_version.h"
-#include "starter_kit.h"
-#include "stranger.h"
-#include "toolchain.h"
 
 /* --- unpacking --- */
 

@@ -2,9 +2,9 @@
 #ifndef DLAB_GRADER_H
 #define DLAB_GRADER_H
 
-#include "lab.h"
+#include "grade/intake/submission.h"
+#include "judge/lab/lab.h"
 #include "look.h"
-#include "submission.h"
 
 /* In a submission's folder below HIDDEN_FOLDER (interview.h). */
 #define INTERVIEW_SHEET "interview.html"

@@ -2,12 +2,12 @@
 
 #include <fnmatch.h>
 
-#include "compare.h"
-#include "files.h"
-#include "language_table.h"
-#include "locate.h"
-#include "records.h"
-#include "source_tree.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/language_table.h"
+#include "base/source_tree.h"
+#include "grade/intake/locate.h"
+#include "grade/intake/records.h"
 
 enum { FILE_BYTES = 1 << 20, HASH_DIGITS = 16, RELEASED_DIGITS = 8, NAMES_SHOWN = 4 };
 

@@ -4,17 +4,17 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "compare.h"
-#include "docker_command.h"
-#include "docker_image.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "docker/docker_command.h"
+#include "docker/docker_image.h"
+#include "grade/intake/records.h"
+#include "grade/score/toolchain/toolchain.h"
+#include "process/stranger.h"
+#include "process/suspension.h"
+#include "sandbox/box.h"
 #include "grade_ledger.h"
 #include "lab_tests.h"
-#include "records.h"
-#include "stranger.h"
-#include "suspension.h"
-#include "toolchain.h"
 
 #define BUILD_LIMIT_S "300"
 enum { LOG_HEAD_BYTES = 256 << 10 };

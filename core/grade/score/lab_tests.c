@@ -7,22 +7,22 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/subprocess.h"
+#include "export/export.h"
+#include "fabric/machine_delay.h"
+#include "fabric/node_start.h"
+#include "grade/intake/records.h"
+#include "grade/score/toolchain/toolchain.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/lab/registry.h"
+#include "judge/play/scenario_test.h"
+#include "judge/play/situation.h"
+#include "trace/phase_log.h"
 #include "assignments.h"
-#include "compare.h"
-#include "export.h"
-#include "files.h"
 #include "grade_ledger.h"
-#include "lab_folder.h"
-#include "machine_delay.h"
-#include "node_start.h"
-#include "phase_log.h"
-#include "records.h"
-#include "registry.h"
 #include "rubric.h"
-#include "scenario_test.h"
-#include "situation.h"
-#include "subprocess.h"
-#include "toolchain.h"
 
 enum {
 	START_FAILURES_MAX = 2, /* in a row; one may be the machine's fault */

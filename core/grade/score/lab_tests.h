@@ -2,9 +2,9 @@
 #ifndef DLAB_LAB_TESTS_H
 #define DLAB_LAB_TESTS_H
 
+#include "base/workspace.h"
+#include "sandbox/resource_shortage.h"
 #include "grader.h"
-#include "resource_shortage.h"
-#include "workspace.h"
 
 /* Every note about the result of a hidden test has these words. */
 #define HIDDEN_TEST "hidden test"

@@ -4,17 +4,17 @@
 #include <sys/param.h>
 #include <time.h>
 
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
 #include "adjustments.h"
-#include "identity.h"
-#include "moodle_worksheet.h"
-#include "records.h"
-#include "roster.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_scores.h"
 #include "semester_teams.h"
-#include "timestamp.h"
 
 json_t *lateness_platform_time(const json_t *identity)
 {

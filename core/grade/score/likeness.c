@@ -4,10 +4,10 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "file_list.h"
-#include "files.h"
-#include "key_index.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "grade/intake/people/key_index.h"
 
 enum {
 	GRAM = 20, WINDOW = 16,    /* a copy of GRAM + WINDOW - 1 words is always found */

@@ -6,7 +6,7 @@
 #ifndef DLAB_LIKENESS_H
 #define DLAB_LIKENESS_H
 
-#include "file_list.h"
+#include "base/file_list.h"
 
 /* The marks of a text: numbers, in order, each once. */
 struct marks {

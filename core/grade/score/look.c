@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 
-#include "lab_folder.h"
-#include "locate.h"
-#include "records.h"
-#include "registry.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "grade/intake/locate.h"
+#include "grade/intake/records.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/lab/registry.h"
 
 #define STARTERS "/starters" /* no submission's name contains a slash */
 enum { PARTNERS_SHOWN = 8 };

@@ -2,8 +2,8 @@
 #ifndef DLAB_LOOK_H
 #define DLAB_LOOK_H
 
+#include "grade/intake/intake.h"
 #include "gradebook.h"
-#include "intake.h"
 
 /* The fingerprints of the reference solutions. */
 struct references {

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "compare.h"
-#include "files.h"
-#include "records.h"
-#include "registry.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "grade/intake/records.h"
+#include "judge/lab/registry.h"
 
 enum { FILE_BYTES = 1 << 30 };
 

@@ -1,6 +1,6 @@
 #include "decisions.h"
 
-#include "records.h"
+#include "grade/intake/records.h"
 
 bool item_is_test(const char *item)
 {

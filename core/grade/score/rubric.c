@@ -2,14 +2,14 @@
 
 #include <stdlib.h>
 
+#include "base/costly_asserts.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "base/format_version.h"
+#include "base/test_alias.h"
+#include "judge/lab/registry.h"
 #include "assignments.h"
-#include "costly_asserts.h"
 #include "decisions.h"
-#include "encoding.h"
-#include "files.h"
-#include "format_version.h"
-#include "registry.h"
-#include "test_alias.h"
 
 enum { RUBRIC_BYTES = 4 << 20, RUBRIC_FORMAT = 1, PERCENT = 100 };
 

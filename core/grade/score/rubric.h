@@ -22,8 +22,8 @@
 #ifndef DLAB_RUBRIC_H
 #define DLAB_RUBRIC_H
 
+#include "base/json.h"
 #include "gradebook.h"
-#include "json.h"
 
 enum { RUBRIC_STORMS_MAX = 10000 };
 

@@ -1,9 +1,9 @@
 #include "lab_tests.h"
 
+#include "base/files.h"
+#include "grade/intake/output_folder.h"
+#include "judge/play/scenario_test.h"
 #include "assignments.h"
-#include "files.h"
-#include "output_folder.h"
-#include "scenario_test.h"
 
 const char *scenario_grading_path(struct arena *a, const char *folder, const char *lab, const char *test)
 {

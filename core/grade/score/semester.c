@@ -1,8 +1,8 @@
 #include "semester.h"
 
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
 #include "assignments.h"
-#include "identity.h"
-#include "records.h"
 #include "rubric.h"
 
 json_t *semester_own(struct semester *t, json_t *doc)

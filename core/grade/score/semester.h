@@ -13,9 +13,9 @@
 #ifndef DLAB_SEMESTER_H
 #define DLAB_SEMESTER_H
 
-#include "course.h"
+#include "course/course.h"
+#include "grade/intake/people/person_index.h"
 #include "grade_ledger.h"
-#include "person_index.h"
 
 /* --- late_deduction.c: applies an assignment's late policy to one submission, and explains the result.
  *

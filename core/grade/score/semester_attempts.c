@@ -1,15 +1,15 @@
 #include "semester_attempts.h"
 
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
 #include "assignments.h"
-#include "compare.h"
-#include "file_list.h"
-#include "identity.h"
 #include "lateness.h"
-#include "records.h"
-#include "roster.h"
 #include "semester_teams.h"
 #include "semester_update.h"
-#include "timestamp.h"
 
 static int64_t seconds_of(const json_t *record)
 {

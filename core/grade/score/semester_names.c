@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "identity.h"
-#include "person_name.h"
-#include "records.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
+#include "grade/intake/records.h"
 #include "semester_attempts.h"
 #include "semester_teams.h"
 

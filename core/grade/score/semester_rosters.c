@@ -3,15 +3,15 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "compare.h"
-#include "download.h"
-#include "identity.h"
+#include "base/compare.h"
+#include "grade/intake/download.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
 #include "lateness.h"
-#include "moodle_worksheet.h"
-#include "records.h"
-#include "roster.h"
 #include "semester_attempts.h"
-#include "timestamp.h"
 
 /* Copies the fields that say which lab or column they are about (roster.h). */
 static void copy_scores(json_t *to, json_t *from)

@@ -2,16 +2,16 @@
 
 #include <math.h>
 
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
 #include "absences.h"
 #include "adjustments.h"
 #include "decisions.h"
-#include "identity.h"
 #include "lab_tests.h"
 #include "lateness.h"
-#include "records.h"
 #include "rubric.h"
 #include "semester_attempts.h"
-#include "timestamp.h"
 
 double late_share(const json_t *late)
 {

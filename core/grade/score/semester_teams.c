@@ -2,12 +2,12 @@
 
 #include <ctype.h>
 
-#include "file_list.h"
-#include "identity.h"
-#include "moodle_worksheet.h"
-#include "platform.h"
-#include "records.h"
-#include "roster.h"
+#include "base/file_list.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/platform.h"
+#include "grade/intake/records.h"
 
 /* Maps strings to arrays of positions of attempts. */
 static void index_add(struct semester *t, json_t *index, const char *key, const struct attempt *a)

@@ -1,8 +1,8 @@
 #include "semester_update.h"
 
+#include "grade/intake/records.h"
 #include "adjustments.h"
 #include "lateness.h"
-#include "records.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 #include "semester_teams.h"

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "records.h"
+#include "grade/intake/records.h"
+#include "judge/play/scenario_test.h"
 #include "rubric.h"
-#include "scenario_test.h"
 
 enum { STORMS_PER_SEED = 7 };
 /* These values are stored. A positive one is a number of runs. */

@@ -2,10 +2,10 @@
 
 #include <strings.h>
 
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
+#include "grade/intake/records.h"
 #include "adjustments.h"
-#include "identity.h"
-#include "person_name.h"
-#include "records.h"
 #include "semester_names.h"
 #include "semester_update.h"
 

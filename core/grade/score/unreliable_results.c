@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "no_verdict.h"
+#include "judge/lab/no_verdict.h"
 
 static bool contains_any(const char *text, const char *const *phrases)
 {

@@ -1,12 +1,12 @@
 #include "semester_attempts.h"
 
-#include "identity.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/platform.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
 #include "lateness.h"
-#include "platform.h"
-#include "records.h"
-#include "roster.h"
 #include "semester_scores.h"
-#include "timestamp.h"
 
 static bool has_upload(struct semester *t, const struct student_lab *s, const char *upload)
 {

@@ -1,10 +1,10 @@
 #include "semester_update.h"
 
-#include "identity.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
+#include "grade/intake/records.h"
 #include "lateness.h"
-#include "moodle_worksheet.h"
-#include "person_name.h"
-#include "records.h"
 #include "semester_attempts.h"
 #include "semester_teams.h"
 

@@ -6,9 +6,9 @@
 #ifndef DLAB_CHECK_H
 #define DLAB_CHECK_H
 
-#include "arena.h"
-#include "base.h"
-#include "lanes.h"
+#include "base/arena.h"
+#include "base/base.h"
+#include "trace/lanes.h"
 
 /* --- a set that only grows, kept by several nodes (broadcast) --- */
 

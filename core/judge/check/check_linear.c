@@ -22,7 +22,7 @@
 
 #include <stdlib.h>
 
-#include "costly_asserts.h"
+#include "base/costly_asserts.h"
 #include "ddmin.h"
 
 enum { MEMO_FIRST = 64, INTERN_FIRST = 64, ROUND_FIRST = 1024, ROUND_FACTOR = 4 };

@@ -15,8 +15,8 @@
 #ifndef DLAB_CHECK_LINEAR_H
 #define DLAB_CHECK_LINEAR_H
 
-#include "arena.h"
-#include "base.h"
+#include "base/arena.h"
+#include "base/base.h"
 #include "check_model.h"
 
 /* LIN_CLIENTS: an operation that is LIN_MAYBE stands after those that its client had called before, but those that its

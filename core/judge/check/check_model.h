@@ -6,7 +6,7 @@
 #ifndef DLAB_CHECK_MODEL_H
 #define DLAB_CHECK_MODEL_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Operations of the models below; a model of your own numbers its own. */
 enum lin_f { LIN_READ, LIN_WRITE, LIN_CAS, LIN_APPEND, LIN_ACQUIRE, LIN_RELEASE, LIN_ENQUEUE, LIN_DEQUEUE };

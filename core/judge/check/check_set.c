@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 /* What the reads of one node said about one value. */
 struct set_sight {

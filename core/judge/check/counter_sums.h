@@ -2,7 +2,7 @@
 #ifndef DLAB_COUNTER_SUMS_H
 #define DLAB_COUNTER_SUMS_H
 
-#include "arena.h"
+#include "base/arena.h"
 
 struct counter_delta {
 	int64_t delta; /* small: memory is one bit per unit of the uncertain deltas */

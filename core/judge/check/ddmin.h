@@ -9,7 +9,7 @@
 #ifndef DLAB_DDMIN_H
 #define DLAB_DDMIN_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct candidate {
 	uint32_t *items; /* owned by ddmin; in the order of the list */

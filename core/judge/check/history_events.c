@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "text.h"
+#include "base/text.h"
 
 static const char *const field_names[HISTORY_FIELDS] = { "process", "type", "f", "value", "key", "index", "time",
 	"error", "node", "final?", "dlab-refused" };

@@ -4,8 +4,8 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/text.h"
 #include "pair_index.h"
-#include "text.h"
 
 struct reader {
 	struct history_file *h;

@@ -3,7 +3,7 @@
 #ifndef DLAB_HISTORY_FILE_H
 #define DLAB_HISTORY_FILE_H
 
-#include "edn.h"
+#include "base/edn.h"
 
 enum { HISTORY_OPS_MAX = 2000000 };
 

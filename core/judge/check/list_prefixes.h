@@ -5,7 +5,7 @@
 #ifndef DLAB_LIST_PREFIXES_H
 #define DLAB_LIST_PREFIXES_H
 
-#include "arena.h"
+#include "base/arena.h"
 #include "check_model.h"
 
 /* Sets the context of the lin_list operations on each key that has more than `plain_max` of them. The other keys keep

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 #include "ddmin.h"
 
 enum { REJECTED_TRIED = 20, READ_SETS_TRIED = 200 };

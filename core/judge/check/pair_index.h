@@ -2,7 +2,7 @@
 #ifndef DLAB_PAIR_INDEX_H
 #define DLAB_PAIR_INDEX_H
 
-#include "arena.h"
+#include "base/arena.h"
 
 /* Start with { .arena = a }. */
 struct pair_index {

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 #include "pair_index.h"
 
 bool lin_has_registers(const struct lin_model *model)

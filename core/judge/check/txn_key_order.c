@@ -3,7 +3,7 @@
  * with, or from a later one. */
 #include <stdlib.h>
 
-#include "sorted_search.h"
+#include "base/sorted_search.h"
 #include "txn_graph.h"
 
 /* The installed version that the transaction read first, or else wrote; NULL unless `micro` is its first access. */

@@ -2,7 +2,7 @@
 #ifndef DLAB_FOLDER_LAB_H
 #define DLAB_FOLDER_LAB_H
 
-#include "live_check.h"
+#include "judge/lab/live_check.h"
 
 enum { FOLDER_CALLS_MAX = 32, FOLDER_PARTS_MAX = 16, FOLDER_TESTS_MAX = 64, FOLDER_INCLUDES_MAX = 64 };
 enum { FOLDER_NODES_MAX = 25, FOLDER_SERVER_LINES_MAX = 128, FOLDER_RULE_MAX = 9999 };

@@ -1,14 +1,14 @@
 /* folder_live.c - the live checks of a lab from lab.txt: one for each part's built-in checker, and one for its grader
  * program. A node must pass all parts, so a part is checked whenever the run has the settings of one of its tests. */
-#include "calls.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "judge/play/live/model_bounds.h"
+#include "judge/play/scene.h"
 #include "folder_lab.h"
 #include "grader_program.h"
-#include "kit.h"
 #include "lab_file.h"
-#include "model_bounds.h"
 #include "named_workloads.h"
-#include "query.h"
-#include "scene.h"
 
 #define SCHEDULED_FAULTS (FAULT_BIT(FAULT_CUT) | FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_DUPLICATE) | \
 	FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE))

@@ -1,8 +1,8 @@
 /* folder_part.c - a part of lab.txt as a struct part: it combines a workload with its checkers. */
 #include "folder_lab.h"
 
+#include "judge/play/kit.h"
 #include "grader_program.h"
-#include "kit.h"
 #include "named_workloads.h"
 
 /* By name, because a scenario test has a copy of its part. */

@@ -1,8 +1,8 @@
 #include "grader_program.h"
 
-#include "claims.h"
-#include "kit.h"
-#include "text.h"
+#include "base/text.h"
+#include "judge/lab/claims.h"
+#include "judge/play/kit.h"
 
 enum { RULE_COLUMNS = 120, SENTENCE_COLUMNS = 1000, CLAIM_COLUMNS = 60 };
 

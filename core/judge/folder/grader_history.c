@@ -1,9 +1,9 @@
 #include "grader_program.h"
 
-#include "calls.h"
-#include "canon.h"
-#include "kit.h"
-#include "play.h"
+#include "judge/lab/calls.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "trace/canon.h"
 
 /* --- replies --- */
 

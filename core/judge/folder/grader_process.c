@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "text.h"
-#include "workspace.h"
+#include "base/text.h"
+#include "base/workspace.h"
 
 enum {
 	REPLY_MAX = 4 << 20, EXIT_WAIT_MS = 1000, ENV_MAX = 12,

@@ -2,9 +2,9 @@
 #ifndef DLAB_GRADER_PROGRAM_H
 #define DLAB_GRADER_PROGRAM_H
 
-#include "child.h"
+#include "process/child.h"
+#include "process/guard.h"
 #include "folder_lab.h"
-#include "guard.h"
 
 /* --- grader_process.c: a lab's grader program as a child process that answers each line with one line.
  *

@@ -1,10 +1,10 @@
 #include "grader_program.h"
 
-#include "kit.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
 #include "lab_file.h"
 #include "lab_folder.h"
-#include "play.h"
-#include "query.h"
 
 enum {
 	PROTOCOL = 1,

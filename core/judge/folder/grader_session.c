@@ -2,8 +2,8 @@
 
 #include <unistd.h>
 
+#include "judge/play/play.h"
 #include "lab_folder.h"
-#include "play.h"
 
 enum { AUDIT_PERIOD = 1000 };
 

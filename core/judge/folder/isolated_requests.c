@@ -1,9 +1,9 @@
 #include "folder_lab.h"
 
-#include "kit.h"
-#include "play.h"
-#include "reachability.h"
-#include "situation.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "judge/play/situation.h"
+#include "trace/reachability.h"
 
 struct partition_watch {
 	int side[NODES_MAX];

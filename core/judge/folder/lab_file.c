@@ -2,14 +2,14 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "calls.h"
-#include "claims.h"
+#include "judge/check/txn_model.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/claims.h"
+#include "scenario/scenario_syntax.h"
 #include "folder_lab.h"
 #include "lab_file.h"
 #include "lab_folder.h"
 #include "named_workloads.h"
-#include "scenario_syntax.h"
-#include "txn_model.h"
 
 enum {
 	FORMAT = 1, ID_MAX = 30, TITLE_MAX = 80, STAGES = 9, USUAL_STAGE = 8, POINTS = 100,

@@ -2,7 +2,7 @@
 #ifndef DLAB_LAB_FILE_H
 #define DLAB_LAB_FILE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 struct folder_lab;
 

@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "encoding.h"
-#include "files.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "judge/lab/registry.h"
+#include "scenario/node_names.h"
 #include "folder_lab.h"
-#include "node_names.h"
-#include "registry.h"
-#include "workspace.h"
 
 enum { LAB_FILE_MAX = 1 << 18 };
 

@@ -6,7 +6,7 @@
 #ifndef DLAB_LAB_FOLDER_H
 #define DLAB_LAB_FOLDER_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 #define LAB_FILE "lab.txt"
 #define LAB_SOLUTION "solution" /* has a folder for each language */

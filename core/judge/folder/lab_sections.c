@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
-#include "run_command.h"
-#include "scenario_syntax.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_syntax.h"
 
 #define WORKLOAD_KEYS "nodes clients target requests duration rate answered timeout config faults malformed disk " \
 	"skew drift messages"

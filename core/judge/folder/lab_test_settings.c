@@ -1,9 +1,9 @@
 #include "lab_file.h"
 
+#include "base/slice_split.h"
+#include "scenario/node_names.h"
+#include "scenario/scenario_syntax.h"
 #include "folder_lab.h"
-#include "node_names.h"
-#include "scenario_syntax.h"
-#include "slice_split.h"
 
 enum {
 	USUAL_NODES = 3, USUAL_CLIENTS = 4, USUAL_RATE = 40, STORM_MS = 1500,

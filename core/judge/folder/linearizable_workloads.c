@@ -1,8 +1,8 @@
 #include "named_workloads.h"
 
-#include "kit.h"
-#include "play.h"
-#include "swarm.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
 
 enum { MISMATCH = 22, KV_VALUES = 5 };
 

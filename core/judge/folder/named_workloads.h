@@ -2,7 +2,7 @@
 #ifndef DLAB_NAMED_WORKLOADS_H
 #define DLAB_NAMED_WORKLOADS_H
 
-#include "live_check.h"
+#include "judge/lab/live_check.h"
 
 struct named_workload {
 	const char *name;

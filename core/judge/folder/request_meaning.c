@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "call_defaults.h"
-#include "call_target.h"
-#include "calls.h"
+#include "judge/lab/call_defaults.h"
+#include "judge/lab/call_target.h"
+#include "judge/lab/calls.h"
+#include "scenario/node_names.h"
+#include "scenario/run_command.h"
 #include "folder_lab.h"
-#include "node_names.h"
-#include "run_command.h"
 
 enum { NOT_LEADER_MAX = 32000 };
 

@@ -2,10 +2,10 @@
 
 #include <ctype.h>
 
-#include "calls.h"
-#include "run_command.h"
-#include "scenario_syntax.h"
-#include "slice_split.h"
+#include "base/slice_split.h"
+#include "judge/lab/calls.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_syntax.h"
 
 enum { WORD_MAX = 40, FIELDS_MAX = 16, NESTING_MAX = 4, REQUEST_MAX_BYTES = 50000, ERROR_CODE_MAX = 32000 };
 

@@ -1,8 +1,8 @@
 #include "lab_file.h"
 
-#include "fault_clause.h"
-#include "node_names.h"
-#include "scenario_syntax.h"
+#include "judge/play/faults/fault_clause.h"
+#include "scenario/node_names.h"
+#include "scenario/scenario_syntax.h"
 
 /* 1: the error is only a warning. Adds the kind of its fault to `kinds`. */
 static int check_clause(struct test *t, const char *names, struct slice text, unsigned *kinds, struct err *e)

@@ -3,17 +3,17 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "fault_command.h"
-#include "file_list.h"
+#include "base/file_list.h"
+#include "base/workspace.h"
+#include "fabric/server_node.h"
+#include "judge/lab/registry.h"
+#include "scenario/fault_command.h"
+#include "scenario/node_names.h"
+#include "scenario/scenario_syntax.h"
+#include "vtime/vtime.h"
 #include "folder_lab.h"
 #include "lab_file.h"
 #include "lab_folder.h"
-#include "node_names.h"
-#include "registry.h"
-#include "scenario_syntax.h"
-#include "server_node.h"
-#include "vtime.h"
-#include "workspace.h"
 
 /* --- lab.txt --- */
 

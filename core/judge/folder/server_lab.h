@@ -2,7 +2,7 @@
 #ifndef DLAB_SERVER_LAB_H
 #define DLAB_SERVER_LAB_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* For a lab that lab_folder_read has returned. */
 bool folder_lab_has_servers(const struct lab *);

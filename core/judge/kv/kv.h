@@ -16,8 +16,8 @@
 #ifndef DLAB_KV_H
 #define DLAB_KV_H
 
-#include "check_model.h"
-#include "scene.h"
+#include "judge/check/check_model.h"
+#include "judge/play/scene.h"
 
 enum { KV_TRY_MS = 1000, KV_PAUSE_MS = 50, KV_GIVE_UP_MS = 10000, KV_KEYS = 4, KV_KEYS_MAX = 16, KV_BY_HAND = 21 };
 

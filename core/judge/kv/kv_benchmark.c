@@ -1,8 +1,8 @@
 #include "kv_benchmark.h"
 
-#include "field.h"
-#include "kit.h"
-#include "phase.h"
+#include "judge/lab/phase.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 enum { RETRY_MS = 20 };
 

@@ -1,10 +1,10 @@
 #include "kv_bulk.h"
 
-#include "kit.h"
+#include "judge/parts/raft_suspects.h"
+#include "judge/play/kit.h"
+#include "trace/op_facts.h"
 #include "kv.h"
 #include "kv_findings.h"
-#include "op_facts.h"
-#include "raft_suspects.h"
 
 static bool has_result(const struct op *op)
 {

@@ -3,7 +3,7 @@
 #ifndef DLAB_KV_BULK_H
 #define DLAB_KV_BULK_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum { KV_BURST = 70 };
 

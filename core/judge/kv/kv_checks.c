@@ -1,9 +1,9 @@
 #include "kv_checks.h"
 
-#include "kit.h"
+#include "judge/lab/wording.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/play/kit.h"
 #include "kv_findings.h"
-#include "swarm.h"
-#include "wording.h"
 
 /* --- edge cases --- */
 

@@ -1,13 +1,13 @@
 /* kv_client.c - clients of a replicated key-value store: asking, asking again, and telling how it went. */
 #include "kv.h"
 
+#include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
+#include "judge/play/missing_node.h"
+#include "judge/play/play.h"
+#include "trace/op_facts.h"
 #include "kv_findings.h"
 #include "kv_workload.h"
-#include "live_check.h"
-#include "missing_node.h"
-#include "op_facts.h"
-#include "play.h"
-#include "query.h"
 
 static const char *const names[] = { [LIN_READ] = "read", [LIN_WRITE] = "write", [LIN_CAS] = "cas" };
 

@@ -1,9 +1,9 @@
 #include "kv_compaction.h"
 
-#include "kit.h"
-#include "phase.h"
-#include "situation.h"
-#include "stored_data.h"
+#include "judge/lab/phase.h"
+#include "judge/play/faults/stored_data.h"
+#include "judge/play/kit.h"
+#include "judge/play/situation.h"
 
 bool kv_write_until_compacted(struct play *p, int node, int64_t key, int64_t most)
 {

@@ -2,8 +2,8 @@
 #ifndef DLAB_KV_COMPACTION_H
 #define DLAB_KV_COMPACTION_H
 
+#include "judge/parts/raft.h"
 #include "kv.h"
-#include "raft.h"
 
 /* Writes a key at the node until its data folder shrinks. False if so many writes were not enough. */
 bool kv_write_until_compacted(struct play *, int node, int64_t key, int64_t most);

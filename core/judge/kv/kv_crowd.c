@@ -1,8 +1,8 @@
 #include "kv_crowd.h"
 
-#include "kit.h"
+#include "judge/lab/wording.h"
+#include "judge/play/kit.h"
 #include "kv_findings.h"
-#include "wording.h"
 
 enum { WAVE = 33, WAVES = 4, CLIENTS = WAVE * WAVES, SHARED_KEY = KV_KEYS_MAX, FIRST_KEY = 20 };
 

@@ -1,8 +1,8 @@
 /* kv_entry.c - finds the value that a reply acknowledges, and that value in a log entry of unknown format. */
-#include "field.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
+#include "trace/field.h"
 #include "kv.h"
-#include "live_check.h"
-#include "query.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,10 +1,10 @@
 #include "kv_findings.h"
 
-#include "field.h"
-#include "kit.h"
-#include "late_replies.h"
-#include "op_claims.h"
-#include "query.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/late_replies.h"
+#include "judge/play/diagnosis/op_claims.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 int kv_narrower_rule(struct play *p, const char *property, uint64_t since, uint64_t wrong)
 {

@@ -5,7 +5,7 @@
 #ifndef DLAB_KV_FINDINGS_H
 #define DLAB_KV_FINDINGS_H
 
-#include "claims.h"
+#include "judge/lab/claims.h"
 #include "kv.h"
 
 #define PROPERTY_LINEARIZABILITY "linearizability"

@@ -1,7 +1,7 @@
 #include "kv_leader_faults.h"
 
-#include "redelivery.h"
-#include "write_crash.h"
+#include "judge/parts/write_crash.h"
+#include "judge/search/redelivery.h"
 
 /* --- a paused leader --- */
 

@@ -4,8 +4,8 @@
 #ifndef DLAB_KV_LEADER_FAULTS_H
 #define DLAB_KV_LEADER_FAULTS_H
 
+#include "judge/parts/pivot.h"
 #include "kv.h"
-#include "pivot.h"
 
 /* The leader is paused and replaced, and then gets reads before its overdue timers fire. Between them come a retry of
  * its last read, and the replies that its followers sent for that one. Only a round that starts now, or the clock, can

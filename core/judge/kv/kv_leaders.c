@@ -1,10 +1,10 @@
 #include "kv_leaders.h"
 
-#include "kit.h"
+#include "judge/lab/wording.h"
+#include "judge/play/kit.h"
+#include "judge/play/situation.h"
 #include "kv_checks.h"
 #include "kv_findings.h"
-#include "situation.h"
-#include "wording.h"
 
 enum { REJOIN_MS = 500 };
 enum { CHANGED_KEY = 9, CREATED_KEY, REWRITTEN_KEY, ABANDONED_KEY, RETRIED_KEY, OTHER_KEY };

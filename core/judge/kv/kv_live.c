@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
-#include "carried.h"
-#include "field.h"
-#include "kit.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "judge/play/live/model_bounds.h"
+#include "judge/rules/carried.h"
+#include "trace/field.h"
 #include "kv.h"
 #include "kv_retries.h"
 #include "kv_spellings.h"
-#include "model_bounds.h"
-#include "query.h"
-#include "suspects.h"
 
 static struct kv *store_of(struct play *p)
 {

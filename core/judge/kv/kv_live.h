@@ -6,7 +6,7 @@
 #ifndef DLAB_KV_LIVE_H
 #define DLAB_KV_LIVE_H
 
-#include "live_check.h"
+#include "judge/lab/live_check.h"
 
 #define KV_LIVE_CHECK .rules = "linearizability, exactly-once semantics", KV_LIVE_HANDLERS
 #define KV_LIVE_HANDLERS .requests = "read write cas", .request = kv_live_request, .ended = kv_live_ended, \

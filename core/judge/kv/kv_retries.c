@@ -1,13 +1,13 @@
 #include "kv_retries.h"
 
-#include "field.h"
-#include "hint_conditions.h"
-#include "kit.h"
+#include "judge/check/pair_index.h"
+#include "judge/lab/query.h"
+#include "judge/lab/wording.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 #include "kv.h"
 #include "kv_findings.h"
-#include "pair_index.h"
-#include "query.h"
-#include "wording.h"
 
 /* --- copies of one request --- */
 

@@ -3,7 +3,7 @@
 #ifndef DLAB_KV_RETRIES_H
 #define DLAB_KV_RETRIES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* All copies of an update get the same result, as long as it is its session's latest operation. This includes the
  * replies that no client waited for: late ones, and those to kv_repeat. */

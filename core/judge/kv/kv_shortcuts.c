@@ -1,9 +1,9 @@
 #include "kv_shortcuts.h"
 
-#include "field.h"
-#include "kit.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 #include "kv_findings.h"
-#include "query.h"
 
 enum { UNREPEATABLE_KEY = 9, UNCHANGED_KEY, FIRST_PROBED_KEY };
 

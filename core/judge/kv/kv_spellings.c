@@ -2,10 +2,10 @@
 
 #include <ctype.h>
 
-#include "field.h"
-#include "live_check.h"
-#include "number_doubt.h"
-#include "pair_index.h"
+#include "judge/check/pair_index.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/live/number_doubt.h"
+#include "trace/field.h"
 
 /* The values that some node may take for equal. */
 struct lookalikes {

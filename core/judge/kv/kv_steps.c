@@ -19,15 +19,15 @@
  * And others:
  *   loyal SET MS     ask one node only, again and again
  *   minority SET MS  likewise, a write, and must not be told that it is done */
-#include "kit.h"
+#include "judge/lab/wording.h"
+#include "judge/play/faults/storm.h"
+#include "judge/play/faults/storm_clock.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "judge/play/situation.h"
 #include "kv.h"
 #include "kv_findings.h"
-#include "play.h"
-#include "situation.h"
-#include "storm.h"
-#include "storm_clock.h"
-#include "swarm.h"
-#include "wording.h"
 
 enum { LOAD_MS = 6000, LOYAL_MS = 60 };
 

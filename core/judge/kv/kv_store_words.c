@@ -1,11 +1,11 @@
 #include "kv_store_words.h"
 
+#include "judge/rules/validation.h"
 #include "kv_benchmark.h"
 #include "kv_checks.h"
 #include "kv_findings.h"
 #include "kv_leader_faults.h"
 #include "kv_leaders.h"
-#include "validation.h"
 
 static void benchmark_commits(struct play *p, lane_set leader, int64_t n)
 {

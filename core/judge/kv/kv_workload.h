@@ -2,7 +2,7 @@
 #ifndef DLAB_KV_WORKLOAD_H
 #define DLAB_KV_WORKLOAD_H
 
-#include "live_setup.h"
+#include "judge/lab/live_setup.h"
 
 #define KV_WORKLOAD(retry) .begin = kv_workload_begin, .next = kv_workload_next, .again = (retry)
 /* Reads and writes, from clients that stay with the leader. */

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
+#include "base/file_list.h"
 #include "calls.h"
-#include "file_list.h"
 
 static const struct {
 	unsigned use;

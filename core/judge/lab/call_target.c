@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "run_command.h"
+#include "scenario/run_command.h"
 
 static bool parse_node(struct slice name, int *node)
 {

@@ -1,7 +1,7 @@
 /* calls.c - the text of struct call, read where it stands: no tree is made of it. */
 #include "calls.h"
 
-#include "canon.h"
+#include "trace/canon.h"
 
 /* --- reading --- */
 

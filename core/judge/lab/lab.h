@@ -12,15 +12,15 @@
 #ifndef DLAB_LAB_H
 #define DLAB_LAB_H
 
-#include "arena.h"
-#include "base.h"
-#include "fault.h"
-#include "finding_data.h"
-#include "history.h"
-#include "json.h"
-#include "lie.h"
-#include "proto.h"
-#include "trace.h"
+#include "base/arena.h"
+#include "base/base.h"
+#include "base/json.h"
+#include "trace/fault.h"
+#include "trace/finding_data.h"
+#include "trace/history.h"
+#include "trace/lie.h"
+#include "trace/proto.h"
+#include "trace/trace.h"
 
 /* A row may end before its optional fields. So do the rows of a lab that was written before a field was added. */
 #pragma GCC diagnostic ignored "-Wmissing-field-initializers"

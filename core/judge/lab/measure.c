@@ -1,7 +1,7 @@
 /* measure.c - figures of a run: messages, bytes, quantiles. */
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 #include "lab.h"
 
 struct traffic measure_traffic(const struct play *p, int64_t from_ns, int64_t to_ns)

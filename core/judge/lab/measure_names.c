@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "base.h"
+#include "base/base.h"
 
 static const struct {
 	const char *label, *json_name;

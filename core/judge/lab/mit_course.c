@@ -1,7 +1,7 @@
 #include "mit_course.h"
 
-#include "compare.h"
-#include "mit_words.h"
+#include "base/compare.h"
+#include "verdict/mit_words.h"
 #include "registry.h"
 
 enum { MIT_TESTS_MAX = 64 };

@@ -5,7 +5,7 @@
 #ifndef DLAB_NEED_FIELD_H
 #define DLAB_NEED_FIELD_H
 
-#include "field.h"
+#include "trace/field.h"
 #include "lab.h"
 
 /* The property of these failures, for a lab's `rules`. */

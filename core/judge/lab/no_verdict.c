@@ -1,6 +1,6 @@
 #include "no_verdict.h"
 
-#include "phase_log.h"
+#include "trace/phase_log.h"
 
 bool rule_blames_no_node(const char *rule, const char *seen)
 {

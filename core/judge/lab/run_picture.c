@@ -1,6 +1,6 @@
 #include "run_picture.h"
 
-#include "lab_terms.h"
+#include "trace/lab_terms.h"
 #include "registry.h"
 
 const struct lab_picture *run_picture(struct slice lab, struct slice options)

@@ -2,7 +2,7 @@
 #ifndef DLAB_RUN_PICTURE_H
 #define DLAB_RUN_PICTURE_H
 
-#include "lab_picture.h"
+#include "trace/lab_picture.h"
 
 /* Static, and never NULL. `lab` and `options` are the run's STORE_LAB and STORE_OPTIONS. */
 const struct lab_picture *run_picture(struct slice lab, struct slice options);

@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "lesson_files.h"
+#include "base/files.h"
+#include "scenario/lesson_files.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_variables.h"
 #include "registry.h"
-#include "run_command.h"
-#include "scenario_variables.h"
 
 enum { LIMITS_FILE_MAX = 1 << 16, DURATION_MS = 10000, TIMEOUT_MS = 1000, DELAY_MAX_MS = 500, TAIL_MS = 1000 };
 

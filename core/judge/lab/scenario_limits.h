@@ -5,8 +5,8 @@
 #ifndef DLAB_SCENARIO_LIMITS_H
 #define DLAB_SCENARIO_LIMITS_H
 
+#include "scenario/scenario.h"
 #include "lab.h"
-#include "scenario.h"
 
 /* A test continues without a leader after this time: it never demands one while faults are active. */
 enum { SCENARIO_LEADER_WAIT_MS = 2000 };

@@ -2,7 +2,7 @@
 #ifndef DLAB_WORKLOAD_LABS_H
 #define DLAB_WORKLOAD_LABS_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct workload_lab {
 	const char *workload, *lab;

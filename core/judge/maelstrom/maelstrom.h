@@ -2,7 +2,7 @@
 #ifndef DLAB_MAELSTROM_H
 #define DLAB_MAELSTROM_H
 
-#include "run.h"
+#include "judge/play/run.h"
 
 enum { MAELSTROM_CLIENTS_MAX = 128, MAELSTROM_WORKLOADS = 10 };
 

@@ -3,8 +3,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "txn_workload.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/rules/txn_workload.h"
 
 enum { DEFAULT_NODES = 5, SECONDS_MAX = 10000000, LATENCY_MAX_MS = 600000 };
 

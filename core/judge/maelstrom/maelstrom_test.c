@@ -3,14 +3,14 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "canon.h"
-#include "diagnosis.h"
-#include "field.h"
-#include "kit.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/diagnosis.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "judge/rules/txn_workload.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 #include "maelstrom.h"
-#include "play.h"
-#include "query.h"
-#include "txn_workload.h"
 
 enum {
 	TIMEOUT_MS = 5000, LIN_KV_TIMEOUT_MS = 1000, RECOVERY_MS = 10000, FIRST_PARTITION_MS = 100,

@@ -1,11 +1,11 @@
 /* maelstrom_workloads.c - the clients and checkers of Maelstrom's ten workloads, made of the labs' own. */
-#include "canon.h"
-#include "counter_workload.h"
-#include "kafka_clients.h"
-#include "kit.h"
+#include "judge/play/kit.h"
+#include "judge/rules/counter_workload.h"
+#include "judge/rules/kafka_clients.h"
+#include "judge/rules/set_workload.h"
+#include "judge/rules/txn_workload.h"
+#include "trace/canon.h"
 #include "maelstrom.h"
-#include "set_workload.h"
-#include "txn_workload.h"
 
 #define READ "{\"type\":\"read\"}"
 

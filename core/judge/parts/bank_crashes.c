@@ -1,10 +1,10 @@
 #include "bank_crashes.h"
 
-#include "bank.h"
+#include "judge/lab/phase.h"
+#include "judge/play/play.h"
+#include "judge/rules/bank.h"
+#include "trace/phase_log.h"
 #include "boundary_crashes.h"
-#include "phase.h"
-#include "phase_log.h"
-#include "play.h"
 
 enum { REPLY_MS = 200, RESOLVE_MS = 5000 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_BANK_CRASHES_H
 #define DLAB_BANK_CRASHES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* The phase `first-save`. Its number is the node: 0 for the coordinator, or 1 for the payer's. Needs EXACT_TIME. */
 void bank_crash_in_first_transfer(struct play *);

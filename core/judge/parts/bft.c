@@ -1,9 +1,9 @@
 #include "bft.h"
 
-#include "costs.h"
-#include "day.h"
-#include "inject.h"
-#include "swarm.h"
+#include "judge/play/costs.h"
+#include "judge/play/day.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/rules/inject.h"
 
 enum { STEP_MS = 30, REACT_MS = 150, EXPECT_MS = 3000, REQUEST_MS = 30000, DRAIN_MS = 500, IDLE_MS = 1500 };
 

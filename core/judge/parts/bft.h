@@ -6,14 +6,14 @@
 #ifndef DLAB_BFT_H
 #define DLAB_BFT_H
 
-#include "byzantine.h"
-#include "claims.h"
-#include "ledger.h"
-#include "need_field.h"
-#include "phase.h"
-#include "query.h"
-#include "signed.h"
-#include "wording.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/need_field.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/lab/wording.h"
+#include "judge/rules/ledger.h"
+#include "judge/rules/signed.h"
+#include "judge/search/byzantine.h"
 
 #define BFT_KEYS "\"keys\":{\"n1\":\"oak-71\",\"n2\":\"elm-20\",\"n3\":\"fir-93\",\"n4\":\"ash-48\"," \
 	"\"n5\":\"yew-15\",\"n6\":\"bay-66\",\"n7\":\"fig-32\"}"

@@ -1,9 +1,9 @@
 #include "bft_catch_up.h"
 
-#include "inject.h"
-#include "situation.h"
-#include "swarm.h"
-#include "voices.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/play/situation.h"
+#include "judge/play/voices.h"
+#include "judge/rules/inject.h"
 
 static const struct wording no_reply = { "Liveness: every correct replica executes each request",
 	"the lab's guide, part 4", "a reply from n3 to request {x}, which was decided at n4 while n3 was cut off",

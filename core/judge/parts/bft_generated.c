@@ -1,7 +1,7 @@
 #include "bft_generated.h"
 
-#include "scene.h"
-#include "situation.h"
+#include "judge/play/scene.h"
+#include "judge/play/situation.h"
 
 enum { FIRST_VOTE_MS = 3000, FINISH_MS = 100 };
 

@@ -1,7 +1,7 @@
 #include "bft_malformed.h"
 
-#include "canon.h"
-#include "field.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 #include "near_signature.h"
 
 enum { GAP_MS = 2, MAX_DEPTH = 3, MAX_COPIES = 200, MAX_TYPES = 8, MAX_BYTES = 8192, UNSIGNED = -1 };

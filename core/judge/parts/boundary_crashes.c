@@ -1,11 +1,11 @@
 #include "boundary_crashes.h"
 
-#include "crash_point.h"
-#include "kit.h"
-#include "phase.h"
-#include "query.h"
-#include "scene.h"
-#include "stored_data.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/play/faults/crash_point.h"
+#include "judge/play/faults/stored_data.h"
+#include "judge/play/kit.h"
+#include "judge/play/scene.h"
 #include "truncation_watch.h"
 #include "write_crash.h"
 

@@ -12,7 +12,7 @@
 #ifndef DLAB_BOUNDARY_CRASHES_H
 #define DLAB_BOUNDARY_CRASHES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Rounds are numbered from 0, so that each can use its own keys. */
 struct crash_sweep {

@@ -3,7 +3,7 @@
 #ifndef DLAB_EDGE_VALUES_H
 #define DLAB_EDGE_VALUES_H
 
-#include "swarm.h"
+#include "judge/play/faults/swarm.h"
 
 #define TWO_TO_THE_32 (INT64_C(1) << 32)
 /* The limit for any integer that a node must return. Some JSON libraries store doubles and print only 14 digits. */

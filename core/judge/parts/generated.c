@@ -1,6 +1,6 @@
 #include "generated.h"
 
-#include "scene.h"
+#include "judge/play/scene.h"
 
 enum { STEP_MS = 2, PAUSE_LEAST_MS = 100, PAUSE_MOST_MS = 700, NEAR_STEPS = 6, FAR_STEPS = 60 };
 

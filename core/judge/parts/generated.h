@@ -6,8 +6,8 @@
 #ifndef DLAB_GENERATED_H
 #define DLAB_GENERATED_H
 
-#include "inject.h"
-#include "wording.h"
+#include "judge/lab/wording.h"
+#include "judge/rules/inject.h"
 
 /* Added to a row of `storm`, whose workload runs instead where the grader cannot inject messages. */
 #define GENERATED_HISTORY(function) .play = (function), .needs = NO_ANSWERS | MAY_MISS, \

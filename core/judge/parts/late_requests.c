@@ -1,6 +1,6 @@
 #include "late_requests.h"
 
-#include "query.h"
+#include "judge/lab/query.h"
 
 enum { UNTIL_RELEASED_MS = 600000, DELIVERY_MS = 20 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_LATE_REQUESTS_H
 #define DLAB_LATE_REQUESTS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum { LATE_REQUEST_MS = 7000 }; /* a hold that outlasts the usual timeouts */
 

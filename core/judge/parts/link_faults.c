@@ -1,7 +1,7 @@
 #include "link_faults.h"
 
-#include "storm_clock.h"
-#include "swarm.h"
+#include "judge/play/faults/storm_clock.h"
+#include "judge/play/faults/swarm.h"
 
 struct link_faults {
 	struct rng rng;

@@ -4,7 +4,7 @@
 #ifndef DLAB_LINK_FAULTS_H
 #define DLAB_LINK_FAULTS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Injects such faults between the server's lane and the other nodes for the duration of the test's workload. */
 void link_faults_start(struct play *, int server, int64_t lease_ms);

@@ -1,7 +1,7 @@
 #include "liveness.h"
 
-#include "day.h"
-#include "swarm.h"
+#include "judge/play/day.h"
+#include "judge/play/faults/swarm.h"
 
 enum { REPLY_MS = 5000 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_LIVENESS_H
 #define DLAB_LIVENESS_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* For a part's `begin`, with `answered` = 100. A storm's client then waits the full 5 s for a node that is running. It
  * still gives up early on one that has crashed or is paused. */

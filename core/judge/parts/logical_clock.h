@@ -2,7 +2,7 @@
 #ifndef DLAB_LOGICAL_CLOCK_H
 #define DLAB_LOGICAL_CLOCK_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* How far a client's timestamp is ahead in the n-th request of a run: 0 for most, and sometimes more than 32 bits. */
 int64_t clock_leap(size_t n);

@@ -2,7 +2,7 @@
 #ifndef DLAB_NEAR_SIGNATURE_H
 #define DLAB_NEAR_SIGNATURE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum near_miss { EMPTY_SIGNATURE, TRUNCATED_SIGNATURE, OTHER_LAST_DIGIT, NEAR_MISSES };
 

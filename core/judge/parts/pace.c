@@ -1,6 +1,6 @@
 #include "pace.h"
 
-#include "query.h"
+#include "judge/lab/query.h"
 
 enum {
 	TYPICAL_ELECTION_MS = 200, LONGEST_USUAL_ELECTION_MS = 300, LONGEST_ELECTION_MS = 2500,

@@ -6,7 +6,7 @@
 #ifndef DLAB_PACE_H
 #define DLAB_PACE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* A time that has to cover election timeouts, lengthened if the run's first election began late. */
 int64_t pace_election_ms(struct play *, int64_t usual_ms);

@@ -1,6 +1,6 @@
 #include "phases.h"
 
-#include "log_text.h"
+#include "verdict/log_text.h"
 
 static bool trace_has_reached(struct play *p, void *seq)
 {

@@ -2,7 +2,7 @@
 #ifndef DLAB_PHASES_H
 #define DLAB_PHASES_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* Like play_for, but it ends early when the trace has grown by so many events. A long fault would otherwise exceed the
  * limits of a run if the nodes retransmit very often. */

@@ -1,7 +1,7 @@
 #include "pivot.h"
 
-#include "redelivery.h"
-#include "scene.h"
+#include "judge/play/scene.h"
+#include "judge/search/redelivery.h"
 #include "write_crash.h"
 
 enum {

@@ -6,7 +6,7 @@
 #ifndef DLAB_PIVOT_H
 #define DLAB_PIVOT_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum pivot_fault {
 	PIVOT_OLD_MESSAGES,    /* a follower gets the leader's messages again, newest first, and crashes if it writes */

@@ -1,15 +1,15 @@
 /* proxy.c - see proxy.h. In a test, a request's ID is its position in the history plus FIRST_ID. */
 #include "proxy.h"
 
-#include "canon.h"
-#include "claims.h"
-#include "costs.h"
-#include "field.h"
-#include "live_check.h"
-#include "phase.h"
-#include "query.h"
-#include "swarm.h"
-#include "validation.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/play/costs.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/rules/validation.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 
 enum { FIRST_ID = 1001, PROBE_MS = 100 };
 

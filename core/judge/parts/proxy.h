@@ -6,7 +6,7 @@
 #ifndef DLAB_PROXY_H
 #define DLAB_PROXY_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 enum {
 	PROXY = 0,

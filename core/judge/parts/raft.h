@@ -13,8 +13,8 @@
 #ifndef DLAB_RAFT_H
 #define DLAB_RAFT_H
 
-#include "applied.h"
-#include "claims.h"
+#include "judge/lab/claims.h"
+#include "judge/rules/applied.h"
 
 #define PAPER "Raft (extended version), section "
 #define FIGURE_2 "Raft (extended version), Figure 2"

@@ -1,8 +1,8 @@
 #include "raft_candidates.h"
 
+#include "judge/play/scene.h"
+#include "judge/play/situation.h"
 #include "pace.h"
-#include "scene.h"
-#include "situation.h"
 
 static bool is_candidate(struct play *p, void *node)
 {

@@ -5,8 +5,8 @@
 #ifndef DLAB_RAFT_CANDIDATES_H
 #define DLAB_RAFT_CANDIDATES_H
 
+#include "judge/search/redelivery.h"
 #include "raft.h"
-#include "redelivery.h"
 
 struct raft_candidacy {
 	int64_t term;                  /* -1: the node did not stand */

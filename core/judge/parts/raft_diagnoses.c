@@ -1,11 +1,11 @@
 #include "raft_diagnoses.h"
 
-#include "compare.h"
-#include "field.h"
-#include "hint_conditions.h"
-#include "kit.h"
-#include "mit_course.h"
-#include "query.h"
+#include "base/compare.h"
+#include "judge/lab/mit_course.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 /* --- roles --- */
 

@@ -2,13 +2,13 @@
  *
  * They apply on sim, to messages with the paper's names and fields. Of other messages, only the votes are checked, from
  * their reports and in lockstep. */
-#include "field.h"
-#include "need_field.h"
-#include "phase.h"
+#include "judge/lab/need_field.h"
+#include "judge/lab/phase.h"
+#include "trace/field.h"
 #include "raft.h"
 
-#include "query.h"
-#include "wording.h"
+#include "judge/lab/query.h"
+#include "judge/lab/wording.h"
 
 static const struct wording
 	lost_entry = { "Durability: an acknowledged entry stays in the log", PAPER "5.3, and Figure 2",

@@ -3,21 +3,21 @@
  * Votes are reported (`vote`, `term`), and in the paper's words they can be seen travel too: a `request_vote_ok` with
  * `vote_granted`. Copies are seen in the paper's words only: an `append_entries_ok` with `success` confirms what the
  * `append_entries` carried. Who uses other words is judged by reports alone. */
-#include "field.h"
-#include "query.h"
+#include "judge/lab/query.h"
+#include "trace/field.h"
 #include "raft.h"
 
-#include "calls.h"
-#include "canon.h"
-#include "kit.h"
-#include "need_field.h"
-#include "past.h"
-#include "hint_conditions.h"
+#include "judge/lab/calls.h"
+#include "trace/canon.h"
+#include "judge/play/kit.h"
+#include "judge/lab/need_field.h"
+#include "judge/play/past.h"
+#include "judge/play/diagnosis/hint_conditions.h"
 #include "raft_diagnoses.h"
-#include "scene.h"
-#include "situation.h"
-#include "suspects.h"
-#include "wording.h"
+#include "judge/play/scene.h"
+#include "judge/play/situation.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/lab/wording.h"
 
 enum word { WORD_NEW, WORD_OTHER, WORD_NEUTRAL, WORD_VOTE, WORD_VOTE_OK, WORD_APPEND, WORD_APPEND_OK,
 	WORD_SNAPSHOT };

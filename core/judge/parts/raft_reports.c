@@ -2,10 +2,10 @@
  * has sent anything to whom. It is weaker than raft_proof.c, so the result says which checks did not apply. */
 #include "raft.h"
 
-#include "need_field.h"
-#include "phase.h"
-#include "scene.h"
-#include "wording.h"
+#include "judge/lab/need_field.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/wording.h"
+#include "judge/play/scene.h"
 
 /* The first request that proposed a command; 0 for an entry without one. */
 static uint64_t proposed_at(struct play *p, struct slice command)

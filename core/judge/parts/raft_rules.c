@@ -1,16 +1,16 @@
 /* raft_rules.c - the safety rules of Raft and their words: what a node reports, and what a client hears, must agree
  * with all that was reported before. */
-#include "field.h"
+#include "trace/field.h"
 #include "raft.h"
 
-#include "hint_conditions.h"
-#include "kit.h"
-#include "need_field.h"
-#include "phase.h"
-#include "query.h"
+#include "judge/lab/need_field.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/lab/wording.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
 #include "raft_diagnoses.h"
-#include "suspects.h"
-#include "wording.h"
 
 static const char after_kill[] = ", after a crash and restart";
 

@@ -1,7 +1,7 @@
 #include "raft_suspects.h"
 
-#include "hint_conditions.h"
-#include "kit.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/kit.h"
 
 const char *raft_snapshot_hint(struct play *p, int node, uint64_t before, const char *state)
 {

@@ -2,7 +2,7 @@
 #ifndef DLAB_RAFT_SUSPECTS_H
 #define DLAB_RAFT_SUSPECTS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* A question to append to a hint, if the node received an install_snapshot before that place in the trace; or else "".
  * `state` names what the snapshot must replace. */

@@ -1,10 +1,10 @@
 /* raft_tear.c - crashes a Raft node between two file writes, such as its snapshot and its log. */
 #include "raft.h"
 
-#include "phase.h"
-#include "scene.h"
-#include "stored_data.h"
-#include "weather.h"
+#include "judge/lab/phase.h"
+#include "judge/play/faults/stored_data.h"
+#include "judge/play/faults/weather.h"
+#include "judge/play/scene.h"
 
 bool raft_can_tear(struct play *p)
 {

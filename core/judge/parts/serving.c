@@ -1,9 +1,9 @@
 #include "serving.h"
 
-#include "claims.h"
-#include "kit.h"
-#include "query.h"
-#include "suspects.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
 
 static void need_node_serves(struct play *p, int node)
 {

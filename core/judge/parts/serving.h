@@ -2,7 +2,7 @@
 #ifndef DLAB_SERVING_H
 #define DLAB_SERVING_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Each of the nodes that clients sent requests has replied to one of them with success. It demands nothing once a fault
  * was injected. Its property is "every node serves". Call it after the part's safety checks. */

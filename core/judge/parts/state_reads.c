@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "calls.h"
-#include "claims.h"
-#include "day.h"
-#include "kit.h"
-#include "phase.h"
-#include "query.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/play/day.h"
+#include "judge/play/kit.h"
 
 struct state_reads {
 	size_t count;

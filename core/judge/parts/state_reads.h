@@ -9,7 +9,7 @@
 #ifndef DLAB_STATE_READS_H
 #define DLAB_STATE_READS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 struct state_reads;
 

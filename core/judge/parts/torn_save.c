@@ -1,10 +1,10 @@
 #include "torn_save.h"
 
-#include "query.h"
-#include "scene.h"
-#include "situation.h"
-#include "stored_data.h"
-#include "weather.h"
+#include "judge/lab/query.h"
+#include "judge/play/faults/stored_data.h"
+#include "judge/play/faults/weather.h"
+#include "judge/play/scene.h"
+#include "judge/play/situation.h"
 
 enum { WAIT_MS = 1000, DOWN_MS = 300 };
 

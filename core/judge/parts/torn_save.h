@@ -2,7 +2,7 @@
 #ifndef DLAB_TORN_SAVE_H
 #define DLAB_TORN_SAVE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Waits up to a second for the node's nth step (from 1) that sends a message after its files have changed. The node
  * crashes there, and restarts. Only that step's first save survives, and none of its messages: the node cannot send to

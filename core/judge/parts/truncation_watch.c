@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "play.h"
+#include "judge/play/play.h"
 
 enum { FILES_MAX = 16, HASHED_BYTES_MAX = 32 << 20 };
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_TRUNCATION_WATCH_H
 #define DLAB_TRUNCATION_WATCH_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* False if the folder cannot be watched, or has subfolders or many files. */
 bool truncation_watch_begin(struct play *, int node);

@@ -1,11 +1,11 @@
 /* txn_rules.c - own writes, availability, convergence and durability of transactions. */
 #include "txn_rules.h"
 
-#include "claims.h"
-#include "kit.h"
-#include "pair_index.h"
-#include "query.h"
-#include "txn_workload.h"
+#include "judge/check/pair_index.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "judge/rules/txn_workload.h"
 
 enum { KEYS_PER_READ = 50, READ_ATTEMPTS = 5, REQUESTED_ABORT = 14, CONFLICT = 30 };
 

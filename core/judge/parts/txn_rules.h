@@ -3,7 +3,7 @@
 #ifndef DLAB_TXN_RULES_H
 #define DLAB_TXN_RULES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* --- of one transaction that has ended --- */
 /* It gets error 14 if it asked to abort, and only then. */

@@ -1,11 +1,11 @@
 #include "write_crash.h"
 
-#include "crash_point.h"
-#include "phase.h"
-#include "play.h"
-#include "storm.h"
-#include "strategy.h"
-#include "swarm.h"
+#include "judge/lab/phase.h"
+#include "judge/play/faults/crash_point.h"
+#include "judge/play/faults/storm.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/play/play.h"
+#include "judge/search/strategy.h"
 
 bool write_crash_is_supported(struct play *p)
 {

@@ -5,7 +5,7 @@
 #ifndef DLAB_WRITE_CRASH_H
 #define DLAB_WRITE_CRASH_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* If not, these crashes are reported as skipped. */
 bool write_crash_is_supported(struct play *);

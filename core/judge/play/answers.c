@@ -1,18 +1,18 @@
 /* answers.c - every request is answered, with the keys that belong there; and what it costs. */
 #include <stdlib.h>
 
-#include "calls.h"
-#include "claims.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/faults/swarm.h"
+#include "trace/field.h"
+#include "trace/proto.h"
 #include "costs.h"
 #include "day.h"
-#include "field.h"
-#include "hint_conditions.h"
 #include "kit.h"
-#include "live_check.h"
 #include "play.h"
-#include "proto.h"
-#include "suspects.h"
-#include "swarm.h"
 #include "voices.h"
 
 enum {

@@ -3,11 +3,11 @@
 
 #include <stdlib.h>
 
-#include "field.h"
+#include "judge/lab/phase.h"
+#include "trace/field.h"
+#include "verdict/traffic_table.h"
 #include "kit.h"
-#include "phase.h"
 #include "play.h"
-#include "traffic_table.h"
 
 enum {
 	STORM = 200000, /* no test needs so many */

@@ -2,9 +2,9 @@
 #ifndef DLAB_COSTS_H
 #define DLAB_COSTS_H
 
-#include "claims.h"
-#include "explanation.h"
-#include "lab.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/lab.h"
+#include "verdict/explanation.h"
 
 /* For the `from` of counted_messages: the services' replies count too, as they do for measure_traffic. */
 #define EVERY_SENDER (~(lane_set)0)

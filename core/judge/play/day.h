@@ -2,7 +2,7 @@
 #ifndef DLAB_DAY_H
 #define DLAB_DAY_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* As day_play. `start_faults` is called when the clients start, and the quiet phase begins no earlier than `busy_ms`
  * after that. The clients then send some more requests, which must be answered if the part has no final request. */

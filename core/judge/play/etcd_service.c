@@ -1,8 +1,8 @@
 #include "etcd_service.h"
 
-#include "etcd_cluster.h"
-#include "etcd_model.h"
-#include "field.h"
+#include "services/etcd_cluster.h"
+#include "services/etcd_model.h"
+#include "trace/field.h"
 #include "play.h"
 
 enum {

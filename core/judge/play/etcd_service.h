@@ -5,8 +5,8 @@
 #ifndef DLAB_ETCD_SERVICE_H
 #define DLAB_ETCD_SERVICE_H
 
-#include "etcd_json.h"
-#include "lab.h"
+#include "judge/lab/lab.h"
+#include "services/etcd_json.h"
 
 /* --- for labs --- */
 

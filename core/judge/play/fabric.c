@@ -1,4 +1,4 @@
-#include "fabric.h"
+#include "fabric/fabric.h"
 
 const struct fabric_ops *fabric_find(const char *name)
 {

@@ -11,9 +11,9 @@
 #ifndef DLAB_KIT_H
 #define DLAB_KIT_H
 
-#include "check_linear.h"
-#include "hint_conditions.h"
-#include "lab.h"
+#include "judge/check/check_linear.h"
+#include "judge/lab/lab.h"
+#include "judge/play/diagnosis/hint_conditions.h"
 #include "past.h"
 
 /* --- days (day.c) --- */

@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "fabric/sleep_watch.h"
+#include "judge/lab/no_verdict.h"
+#include "trace/phase_log.h"
 #include "kit.h"
-#include "no_verdict.h"
-#include "phase_log.h"
-#include "sleep_watch.h"
 
 enum { DELAYED_LIMIT_FACTOR = 4 /* of the real-time limit: a run ends then, however busy the machine is */ };
 

@@ -3,10 +3,10 @@
 #ifndef DLAB_MACHINE_TROUBLE_H
 #define DLAB_MACHINE_TROUBLE_H
 
-#include "machine_delay.h"
+#include "fabric/machine_delay.h"
+#include "process/slow_start.h"
+#include "process/suspension.h"
 #include "play.h"
-#include "slow_start.h"
-#include "suspension.h"
 
 /* Shared by the attempts of one run. */
 struct run_repeats {

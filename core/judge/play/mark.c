@@ -1,10 +1,10 @@
-#include "mark.h"
+#include "judge/lab/mark.h"
 
-#include "compare.h"
-#include "field.h"
+#include "base/compare.h"
+#include "judge/lab/query.h"
+#include "trace/field.h"
+#include "trace/proto.h"
 #include "play.h"
-#include "proto.h"
-#include "query.h"
 
 static bool is_set(struct slice value)
 {

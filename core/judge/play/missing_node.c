@@ -1,6 +1,6 @@
 #include "missing_node.h"
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 static _Thread_local struct play *running;
 

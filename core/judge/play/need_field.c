@@ -1,10 +1,10 @@
-#include "need_field.h"
+#include "judge/lab/need_field.h"
 
-#include "canon.h"
-#include "claims.h"
-#include "field.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/phase.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 #include "kit.h"
-#include "phase.h"
 
 static const char *type_of(struct play *p, const struct event *e)
 {

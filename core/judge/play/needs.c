@@ -1,9 +1,9 @@
 #include "needs.h"
 
+#include "judge/play/faults/machine_faults.h"
+#include "vtime/vtime.h"
 #include "kit.h"
-#include "machine_faults.h"
 #include "play.h"
-#include "vtime.h"
 
 unsigned needs_missing_on(const struct fabric_ops *fabric)
 {

@@ -2,8 +2,8 @@
 #ifndef DLAB_NEEDS_H
 #define DLAB_NEEDS_H
 
-#include "fabric.h"
-#include "phase.h"
+#include "fabric/fabric.h"
+#include "judge/lab/phase.h"
 
 /* What a machine lacks if it forbids ptrace. */
 enum { NEEDS_TRACING = NEEDS_WRITE_CRASH | NEEDS_DISK_MODEL };

@@ -12,7 +12,7 @@
 #ifndef DLAB_PAST_H
 #define DLAB_PAST_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum past { PAST_POSSIBLE, PAST_PROVEN, PAST_KINDS };
 

@@ -1,12 +1,12 @@
-#include "phase.h"
+#include "judge/lab/phase.h"
 
+#include "judge/lab/no_verdict.h"
+#include "process/status_line.h"
+#include "trace/phase_log.h"
 #include "kit.h"
 #include "needs.h"
-#include "no_verdict.h"
-#include "phase_log.h"
 #include "play.h"
 #include "scene.h"
-#include "status_line.h"
 
 static const struct test_phase final_checks = { .id = "final", .title = "the checks that follow the last phase" };
 

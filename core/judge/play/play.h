@@ -10,15 +10,15 @@
 
 #include <setjmp.h>
 
-#include "explanation.h"
-#include "fabric.h"
-#include "lab.h"
-#include "proto.h"
+#include "fabric/fabric.h"
+#include "judge/lab/lab.h"
+#include "services/services.h"
+#include "trace/proto.h"
+#include "trace/store/store.h"
+#include "verdict/explanation.h"
+#include "vtime/turns.h"
 #include "run.h"
-#include "services.h"
 #include "sock.h"
-#include "store.h"
-#include "turns.h"
 
 struct agenda_item {
 	int64_t t_ns;

@@ -1,6 +1,6 @@
 #include "pollers.h"
 
-#include "call_origin.h"
+#include "trace/call_origin.h"
 #include "play.h"
 
 /* A workload's clients are the lowest, and may reach beyond FIRST_POLLER. */

@@ -2,7 +2,7 @@
 #ifndef DLAB_POLLERS_H
 #define DLAB_POLLERS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Pollers are numbered from 0, and each has a client that is reserved for it from its first poll on. Returns NULL, and
  * sends nothing, while that client is still waiting. */

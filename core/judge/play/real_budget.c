@@ -1,8 +1,8 @@
 #include "real_budget.h"
 
-#include "phase.h"
+#include "judge/lab/phase.h"
+#include "process/proc_tree.h"
 #include "play.h"
-#include "proc_tree.h"
 
 bool play_out_of_real_time(struct play *p, int64_t end_ns, const char *what, const char *why)
 {

@@ -2,7 +2,7 @@
 #ifndef DLAB_REAL_BUDGET_H
 #define DLAB_REAL_BUDGET_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* True once clock_ns() is past `end_ns`. It then calls play_skip, and notes that the seed does not determine the rest
  * of the run. */

@@ -2,11 +2,11 @@
 #ifndef DLAB_RUN_H
 #define DLAB_RUN_H
 
-#include "explain.h"
-#include "fabric.h"
-#include "lab.h"
+#include "fabric/fabric.h"
+#include "judge/lab/lab.h"
+#include "trace/skip.h"
+#include "verdict/explain.h"
 #include "situation.h"
-#include "skip.h"
 
 enum verdict { VERDICT_PASS, VERDICT_FAIL, VERDICT_UNKNOWN, VERDICT_WORLD /* no verdict: the world failed */ };
 

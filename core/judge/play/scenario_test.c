@@ -1,13 +1,13 @@
 #include "scenario_test.h"
 
+#include "judge/lab/phase.h"
+#include "judge/lab/registry.h"
+#include "judge/lab/scenario_limits.h"
+#include "judge/lab/workload_labs.h"
+#include "judge/play/faults/scenario_faults.h"
+#include "judge/play/live/saved_run.h"
 #include "day.h"
 #include "kit.h"
-#include "phase.h"
-#include "registry.h"
-#include "saved_run.h"
-#include "scenario_faults.h"
-#include "scenario_limits.h"
-#include "workload_labs.h"
 
 enum { RECOVERY_MIN_MS = 3000, SCRIPT_CLIENTS = 4, SCRIPT_RATE = 50 };
 

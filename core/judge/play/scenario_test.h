@@ -6,8 +6,8 @@
 #ifndef DLAB_SCENARIO_TEST_H
 #define DLAB_SCENARIO_TEST_H
 
-#include "lab.h"
-#include "scenario.h"
+#include "judge/lab/lab.h"
+#include "scenario/scenario.h"
 
 enum { SCENARIO_TESTS_MAX = 64 };
 

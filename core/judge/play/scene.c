@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "calls.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/phase.h"
 #include "missing_node.h"
 #include "needs.h"
-#include "phase.h"
 #include "play.h"
 
 enum { TOKENS = 6, HOLD_MS = 600000 };

@@ -24,7 +24,7 @@
 #ifndef DLAB_SCENE_H
 #define DLAB_SCENE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 struct scene_word {
 	const char *name;

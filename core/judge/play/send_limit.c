@@ -2,11 +2,11 @@
  *
  * No contract has this limit. It only ends runs that would otherwise not end, so it grows with the load that the test
  * itself causes: every request may still be waiting for retransmission, and a backlog is answered all at once. */
-#include "claims.h"
-#include "diagnosis.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/diagnosis.h"
 #include "kit.h"
 #include "play.h"
-#include "query.h"
 
 enum {
 	SENDS_A_SECOND = 5000, RETRIES_A_SECOND = 20, HELD_MS = 250,

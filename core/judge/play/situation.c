@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "phase_log.h"
+#include "judge/lab/query.h"
+#include "trace/phase_log.h"
 #include "play.h"
-#include "query.h"
 
 /* False if the text is too long or the table is full. */
 static bool add(struct situations *all, const char *what, bool reached)

@@ -7,7 +7,7 @@
 #ifndef DLAB_SITUATION_H
 #define DLAB_SITUATION_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum { SITUATIONS_MAX = 8, SITUATION_BYTES = 120, FURTHER_SEEDS_MAX = 5 };
 

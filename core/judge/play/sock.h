@@ -9,7 +9,7 @@
 #ifndef DLAB_SOCK_H
 #define DLAB_SOCK_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum {
 	SOCK_CONNECT_MS = 5000,       /* how long a connection may take to be made */

@@ -1,9 +1,9 @@
 #include "voices.h"
 
-#include "calls.h"
-#include "canon.h"
-#include "claims.h"
-#include "field.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/claims.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 #include "kit.h"
 #include "play.h"
 #include "scene.h"

@@ -4,7 +4,7 @@
 #ifndef DLAB_VOICES_H
 #define DLAB_VOICES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 struct voices;
 /* f + 1 of 3 f + 1 nodes. */

@@ -2,7 +2,7 @@
 #ifndef DLAB_WARNING_H
 #define DLAB_WARNING_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* The text is copied, after the seed. */
 void play_warn(struct play *, const char *text);

@@ -10,12 +10,12 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "explored_run.h"
+#include "judge/play/faults/explored_run.h"
+#include "judge/play/faults/storm_clock.h"
+#include "judge/play/faults/weather.h"
+#include "judge/search/schedule_run.h"
 #include "play.h"
 #include "pollers.h"
-#include "schedule_run.h"
-#include "storm_clock.h"
-#include "weather.h"
 
 enum { CATCH_UP_NS = 1000000000 }; /* a client that has fallen further behind does not make up for it */
 enum { INSTANT_OPS_MAX = 20000 };

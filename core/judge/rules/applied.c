@@ -1,13 +1,13 @@
 /* applied.c - the rules of a replicated log, with their words. */
 #include "applied.h"
 
-#include "claims.h"
-#include "field.h"
-#include "hint_conditions.h"
-#include "kit.h"
-#include "query.h"
-#include "suspects.h"
-#include "wording.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/query.h"
+#include "judge/lab/wording.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 enum { COMMAND_SHOWN = 40, REPORT_SHOWN = 200, UNTOLD_MOST = 1000 };
 

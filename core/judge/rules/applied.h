@@ -9,7 +9,7 @@
 #ifndef DLAB_APPLIED_H
 #define DLAB_APPLIED_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* What stands at an index, as the first node that applied it says. */
 struct applied_entry {

@@ -3,16 +3,16 @@
 
 #include <stdlib.h>
 
+#include "judge/lab/claims.h"
+#include "judge/lab/live_setup.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/play/live/model_bounds.h"
+#include "trace/field.h"
 #include "bank_unanswered.h"
 #include "carried.h"
-#include "claims.h"
-#include "field.h"
-#include "live_setup.h"
-#include "model_bounds.h"
-#include "phase.h"
-#include "query.h"
-#include "suspects.h"
-#include "swarm.h"
 #include "validation.h"
 
 enum { ACCOUNTS = BANK_ACCOUNTS, START = 10000, FEW = 500 };

@@ -6,8 +6,8 @@
 #ifndef DLAB_BANK_H
 #define DLAB_BANK_H
 
-#include "kit.h"
-#include "live_check.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/kit.h"
 
 extern const struct call bank_calls[];
 #define BANK_EXAMPLE_LOAD "n1 transfer from=0 to=1 amount=1; n1 transfer from=1 to=0 amount=1"

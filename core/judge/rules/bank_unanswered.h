@@ -5,7 +5,7 @@
 #ifndef DLAB_BANK_UNANSWERED_H
 #define DLAB_BANK_UNANSWERED_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { BANK_ACCOUNTS = 6 };
 

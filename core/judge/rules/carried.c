@@ -4,8 +4,8 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#include "field.h"
-#include "kit.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 static bool is_digit(char c)
 {

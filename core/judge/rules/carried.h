@@ -3,7 +3,7 @@
 #ifndef DLAB_CARRIED_H
 #define DLAB_CARRIED_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* The JSON text has this number as a value, or as a whole number inside a string or key. Message ids do not count. */
 bool text_holds_number(struct slice text, int64_t number);

@@ -11,17 +11,17 @@
  * A stamp is one number, or a vector with one for each node (Mattern, Virtual Time and Global States of Distributed
  * Systems, 1989). A vector also says what has *not* happened before: so none of its entries may be greater than what
  * can have come in messages. */
-#include "calls.h"
-#include "canon.h"
-#include "claims.h"
-#include "field.h"
-#include "kit.h"
-#include "live_check.h"
-#include "need_field.h"
-#include "phase.h"
-#include "query.h"
-#include "sorted_search.h"
-#include "suspects.h"
+#include "base/sorted_search.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/need_field.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 
 #define PROPERTY_CLOCK_RESTART "clock survives a restart"
 #define PROPERTY_CLOCK_TICK "every event advances the clock"

@@ -1,6 +1,6 @@
 #include "copies.h"
 
-#include "past.h"
+#include "judge/play/past.h"
 
 lane_set possible_copies(struct play *p, const struct op *op)
 {

@@ -5,7 +5,7 @@
 #ifndef DLAB_COPIES_H
 #define DLAB_COPIES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* The operation must have a reply. The set includes the node that sent it. */
 lane_set possible_copies(struct play *, const struct op *);

@@ -3,11 +3,11 @@
 
 #include <stdlib.h>
 
-#include "claims.h"
-#include "counter_sums.h"
-#include "kit.h"
-#include "live_check.h"
-#include "op_facts.h"
+#include "judge/check/counter_sums.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/kit.h"
+#include "trace/op_facts.h"
 
 static const char *const rules[] = {
 	[COUNTER_LOST] = "linearizability: a read includes every acknowledged add",

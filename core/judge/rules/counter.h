@@ -12,7 +12,7 @@
 #ifndef DLAB_COUNTER_H
 #define DLAB_COUNTER_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum counter_wrong { COUNTER_LOST, COUNTER_TWICE, COUNTER_REFUSED, COUNTER_BACK };
 

@@ -1,13 +1,13 @@
 /* counter_workload.c - an eventually consistent counter: which adds a read must count, and which it may. */
 #include "counter_workload.h"
 
-#include "claims.h"
-#include "counter_sums.h"
-#include "field.h"
-#include "kit.h"
-#include "live_check.h"
-#include "op_claims.h"
-#include "query.h"
+#include "judge/check/counter_sums.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/op_claims.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 const struct call counter_calls[] = {
 	{ "add {delta:int}", "add_ok {}", "adds to the counter", NULL, CALL_WRITES },

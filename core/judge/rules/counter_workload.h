@@ -6,7 +6,7 @@
 #ifndef DLAB_COUNTER_WORKLOAD_H
 #define DLAB_COUNTER_WORKLOAD_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 #define COUNTER_READ "{\"type\":\"read\"}"
 

@@ -5,15 +5,15 @@
  * at all: of any two lists, whoever showed them and whenever, one is the beginning of the other. */
 #include <stdlib.h>
 
-#include "canon.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 #include "carried.h"
-#include "claims.h"
 #include "deliveries_live.h"
-#include "field.h"
-#include "kit.h"
-#include "live_check.h"
-#include "query.h"
-#include "suspects.h"
 
 struct given {
 	struct slice value;    /* canonical */

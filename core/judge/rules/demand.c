@@ -5,7 +5,7 @@
 #include <signal.h>
 #include <string.h>
 
-#include "claims.h"
+#include "judge/lab/claims.h"
 
 enum {
 	EXIT_MS = 300,           /* between the end of a connection and the news that its node has ended */

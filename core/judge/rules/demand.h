@@ -3,7 +3,7 @@
 #ifndef DLAB_DEMAND_H
 #define DLAB_DEMAND_H
 
-#include "sock.h"
+#include "judge/play/sock.h"
 
 /* Labs of earlier releases list only the three sentences, without their names. */
 #pragma GCC diagnostic ignored "-Wmissing-field-initializers"

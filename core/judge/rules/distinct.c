@@ -2,12 +2,12 @@
  * as JSON values (canon.h): 1 and 1.0 are one, 1 and "1" are two. */
 #include <stdlib.h>
 
-#include "canon.h"
-#include "claims.h"
-#include "kit.h"
-#include "query.h"
-#include "stored_data.h"
-#include "suspects.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/faults/stored_data.h"
+#include "judge/play/kit.h"
+#include "trace/canon.h"
 
 struct given {
 	struct slice value; /* canonical, in the run's arena */

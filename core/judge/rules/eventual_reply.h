@@ -5,7 +5,7 @@
 #ifndef DLAB_EVENTUAL_REPLY_H
 #define DLAB_EVENTUAL_REPLY_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* If the request timed out and its successful reply has come since, returns a completed copy in the run's arena.
  * Otherwise returns the operation itself. For requests to a single node. */

@@ -1,9 +1,9 @@
 #include "hard_history.h"
 
-#include "live_check.h"
-#include "phase.h"
-#include "register_scan.h"
-#include "registry.h"
+#include "judge/check/register_scan.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/registry.h"
 
 enum { MANY_UNKNOWN = 12 };
 

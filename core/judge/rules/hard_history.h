@@ -2,8 +2,8 @@
 #ifndef DLAB_HARD_HISTORY_H
 #define DLAB_HARD_HISTORY_H
 
-#include "lab.h"
-#include "order_cause.h"
+#include "judge/check/order_cause.h"
+#include "judge/lab/lab.h"
 
 /* A shortcut for registers with many unknown outcomes, which a plain search takes long over. False proves nothing. */
 bool hard_history_passes_quickly(struct arena *, const struct lin_model *, const struct lin_history *);

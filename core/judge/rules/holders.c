@@ -1,8 +1,8 @@
 /* holders.c - one at a time: a lock, a lease, a shard. */
 #include <stdlib.h>
 
-#include "claims.h"
-#include "kit.h"
+#include "judge/lab/claims.h"
+#include "judge/play/kit.h"
 
 enum { KEPT_MS = 20 };
 

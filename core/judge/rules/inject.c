@@ -1,7 +1,7 @@
 #include "inject.h"
 
-#include "canon.h"
-#include "play.h"
+#include "judge/play/play.h"
+#include "trace/canon.h"
 
 bool event_is_injection(const struct event *e) { return event_is_note(e, NOTE_INJECTION); }
 

@@ -5,7 +5,7 @@
 #ifndef DLAB_INJECT_H
 #define DLAB_INJECT_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 struct injection {
 	int from, to;

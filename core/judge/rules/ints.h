@@ -2,7 +2,7 @@
 #ifndef DLAB_INTS_H
 #define DLAB_INTS_H
 
-#include "proto.h"
+#include "trace/proto.h"
 
 enum { INTS_MAX = LINE_MAX_BYTES / 2 }; /* in one line */
 

@@ -12,8 +12,8 @@
 #ifndef DLAB_KAFKA_CLIENTS_H
 #define DLAB_KAFKA_CLIENTS_H
 
-#include "check_kafka.h"
-#include "kit.h"
+#include "judge/check/check_kafka.h"
+#include "judge/play/kit.h"
 
 struct kafka_options {
 	int keys;            /* in use at a time; 0: 10 */

@@ -1,8 +1,8 @@
 #include "kafka_repeats.h"
 
-#include "field.h"
-#include "live_check.h"
-#include "pair_index.h"
+#include "judge/check/pair_index.h"
+#include "judge/lab/live_check.h"
+#include "trace/field.h"
 
 /* A send with its retries. */
 struct sent_message {

@@ -6,8 +6,8 @@
 #ifndef DLAB_KAFKA_REPEATS_H
 #define DLAB_KAFKA_REPEATS_H
 
-#include "check_kafka.h"
-#include "lab.h"
+#include "judge/check/check_kafka.h"
+#include "judge/lab/lab.h"
 
 /* Gives each repeated message a value of its own, in the sends and the polls. Only for a live check. */
 void kafka_separate_repeats(struct play *, struct kafka_op *, size_t n);

@@ -1,8 +1,8 @@
 /* kafka_requests.c - which typed requests the checker of the logs can follow in a live run. */
-#include "field.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
+#include "trace/field.h"
 #include "kafka_clients.h"
-#include "live_check.h"
-#include "query.h"
 
 /* The producer's previous send; or NULL. */
 static const struct op *previous_send(struct play *p, const struct op *send)

@@ -1,13 +1,13 @@
 /* kafka_verdict.c - reads a run's history for check_kafka.h, makes the final polls, and words the verdict. */
-#include "canon.h"
-#include "claims.h"
-#include "field.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/faults/swarm.h"
+#include "trace/canon.h"
+#include "trace/field.h"
+#include "trace/op_facts.h"
 #include "kafka_clients.h"
 #include "kafka_repeats.h"
-#include "live_check.h"
-#include "op_facts.h"
-#include "suspects.h"
-#include "swarm.h"
 
 enum {
 	FINAL_MS = 10000, /* as in Maelstrom: how long the final polls wait for a missing message */

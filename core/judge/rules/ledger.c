@@ -3,20 +3,20 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
-#include "claims.h"
-#include "field.h"
-#include "live_check.h"
-#include "live_setup.h"
-#include "need_field.h"
-#include "op_facts.h"
-#include "phase.h"
-#include "query.h"
-#include "scene.h"
-#include "swarm.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/live_setup.h"
+#include "judge/lab/need_field.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/lab/wording.h"
+#include "judge/play/faults/swarm.h"
+#include "judge/play/scene.h"
+#include "judge/play/voices.h"
+#include "trace/canon.h"
+#include "trace/field.h"
+#include "trace/op_facts.h"
 #include "validation.h"
-#include "voices.h"
-#include "wording.h"
 
 enum { AMOUNT_MAX = 1000 };
 

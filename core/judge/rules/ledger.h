@@ -11,7 +11,7 @@
 #ifndef DLAB_LEDGER_H
 #define DLAB_LEDGER_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* For struct lab. */
 extern const struct call ledger_calls[];

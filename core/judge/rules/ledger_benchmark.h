@@ -5,7 +5,7 @@
 #ifndef DLAB_LEDGER_BENCHMARK_H
 #define DLAB_LEDGER_BENCHMARK_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Reports "messages per decision", "decision latency", "messages per leader change" and "bytes per leader change".
  * A leader change costs what a decision with it takes beyond the next one, with the old leader still down. */

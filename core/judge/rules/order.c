@@ -1,15 +1,15 @@
 /* order.c - one order explains every answer: a lab's requests and answers, told to the checker, and its report. */
+#include "judge/check/order_cause.h"
+#include "judge/check/register_scan.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/diagnosis/op_claims.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "judge/play/live/live_registers.h"
+#include "trace/field.h"
 #include "carried.h"
-#include "claims.h"
-#include "field.h"
 #include "hard_history.h"
-#include "kit.h"
-#include "live_check.h"
-#include "live_registers.h"
-#include "op_claims.h"
-#include "order_cause.h"
-#include "register_scan.h"
-#include "suspects.h"
 
 enum { CORE_SHOWN = 6, ANSWERED = 50 /* percent */ };
 enum { SMALLEST_TRACEABLE = 100 }; /* smaller numbers occur in messages for other reasons */

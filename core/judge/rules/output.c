@@ -1,6 +1,6 @@
 /* output.c - many machines have worked on it, and the output is that of one. */
-#include "claims.h"
-#include "kit.h"
+#include "judge/lab/claims.h"
+#include "judge/play/kit.h"
 
 /* 7 and 7.0 are one number. */
 static bool same(const json_t *a, const json_t *b)

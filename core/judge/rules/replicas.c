@@ -2,18 +2,18 @@
  * words. A read is whatever shows a node's set: clients' reads, polls, and the last look at every node. */
 #include <stdlib.h>
 
-#include "canon.h"
+#include "base/compare.h"
+#include "judge/check/check.h"
+#include "judge/check/pair_index.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/phase.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "trace/canon.h"
 #include "carried.h"
-#include "check.h"
-#include "claims.h"
-#include "compare.h"
 #include "ints.h"
-#include "kit.h"
-#include "live_check.h"
-#include "pair_index.h"
-#include "phase.h"
-#include "play.h"
-#include "suspects.h"
 
 enum { NAMES_SHOWN = 6, SMALLEST_TRACEABLE = 100 /* smaller numbers occur in messages for other reasons */ };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_ROUND_TRIP_H
 #define DLAB_ROUND_TRIP_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* Between the request and its reply, a chain of messages may have led from the request's node to `node` and back.
  * The operation must have a reply. True wherever the order of the trace is not exact. */

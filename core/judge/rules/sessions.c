@@ -1,10 +1,10 @@
 #include "sessions.h"
 
-#include "field.h"
-#include "kit.h"
-#include "live_check.h"
-#include "op_claims.h"
-#include "query.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/op_claims.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 /* A write, or a read that was answered. */
 struct access {

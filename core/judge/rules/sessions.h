@@ -11,7 +11,7 @@
 #ifndef DLAB_SESSIONS_H
 #define DLAB_SESSIONS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum {
 	READ_YOUR_WRITES = 1, /* a read returns nothing older than the session's acknowledged writes */

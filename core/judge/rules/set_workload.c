@@ -1,10 +1,10 @@
 /* set_workload.c - a grow-only set, checked only as far as Maelstrom checks it. */
 #include "set_workload.h"
 
-#include "canon.h"
-#include "claims.h"
-#include "field.h"
-#include "no_verdict.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/no_verdict.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 
 const struct call g_set_calls[] = {
 	{ "add {element:int}", "add_ok {}", "adds an element to the set", NULL, CALL_WRITES },

@@ -6,8 +6,8 @@
 #ifndef DLAB_SET_WORKLOAD_H
 #define DLAB_SET_WORKLOAD_H
 
-#include "check.h"
-#include "kit.h"
+#include "judge/check/check.h"
+#include "judge/play/kit.h"
 
 #define G_SET_READ "{\"type\":\"read\"}"
 

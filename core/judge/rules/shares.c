@@ -3,15 +3,15 @@
 
 #include <stdlib.h>
 
+#include "base/compare.h"
+#include "base/sorted_search.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/op_claims.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/scene.h"
+#include "trace/field.h"
 #include "carried.h"
-#include "compare.h"
-#include "field.h"
 #include "inject.h"
-#include "op_claims.h"
-#include "query.h"
-#include "scene.h"
-#include "sorted_search.h"
-#include "suspects.h"
 
 enum {
 	PROBED = 12,    /* keys of each node that are asked for while it is alone */

@@ -5,7 +5,7 @@
 #ifndef DLAB_SHARES_H
 #define DLAB_SHARES_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 #define PROPERTY_SINGLE_OWNERSHIP "single ownership"
 /* The same, if a node that had the key has crashed; or if the key vanished in an acknowledged join or leave. */

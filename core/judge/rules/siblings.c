@@ -3,14 +3,14 @@
  * What is in conflict follows from who could know what (past.h). A write *has seen* another one when its node had shown
  * that value, or had confirmed it, before: then the other must go. A write *may have seen* another one when messages
  * can have brought word of it: only then may the other go. Between the two lies what nobody sees from outside. */
-#include "canon.h"
+#include "judge/check/pair_index.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "trace/canon.h"
 #include "carried.h"
-#include "claims.h"
 #include "ints.h"
-#include "kit.h"
-#include "live_check.h"
-#include "pair_index.h"
-#include "suspects.h"
 
 struct siblings {
 	const struct replicas *words;

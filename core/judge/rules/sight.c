@@ -1,6 +1,6 @@
 #include "sight.h"
 
-#include "moment.h"
+#include "trace/moment.h"
 
 #define ALWAYS (INT64_MIN / 2)
 

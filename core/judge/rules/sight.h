@@ -6,7 +6,7 @@
 #ifndef DLAB_SIGHT_H
 #define DLAB_SIGHT_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum sight_kind { SIGHT_UNSURE, SIGHT_HERE, SIGHT_GONE };
 

@@ -1,13 +1,13 @@
 /* signed.c - nodes say what the lab's guide names, and sign it: else no traitor could speak their language. */
 #include "signed.h"
 
-#include "../../sdk/c/dlab_hmac.h"
-#include "byzantine_mark.h"
-#include "canon.h"
-#include "claims.h"
-#include "kit.h"
-#include "need_field.h"
-#include "play.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/need_field.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "sdk/c/dlab_hmac.h"
+#include "trace/byzantine_mark.h"
+#include "trace/canon.h"
 
 const char *play_signature(struct play *p, int node, const char *members)
 {

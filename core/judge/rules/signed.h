@@ -3,7 +3,7 @@
 #ifndef DLAB_SIGNED_H
 #define DLAB_SIGNED_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* That node's `sig` for a message with these members ("\"type\":\"vote\",..."), as the test's treason defines it. */
 const char *play_signature(struct play *, int node, const char *members);

@@ -1,8 +1,8 @@
 /* spread.c - the work is spread, and goes on at the same time. It shows in what the nodes ask of services. */
-#include "claims.h"
-#include "costs.h"
-#include "kit.h"
-#include "phase.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/phase.h"
+#include "judge/play/costs.h"
+#include "judge/play/kit.h"
 
 struct work {
 	size_t done[NODES_MAX];  /* requests, by node */

@@ -8,8 +8,8 @@
  *   +----+ */
 #include "txn_verdict.h"
 
-#include "claims.h"
-#include "kit.h"
+#include "judge/lab/claims.h"
+#include "judge/play/kit.h"
 
 enum { VALUES_SHOWN = 3, CYCLE_SHOWN = 12, EVIDENCE_TXNS = 5 };
 

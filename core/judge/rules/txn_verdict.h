@@ -2,8 +2,8 @@
 #ifndef DLAB_TXN_VERDICT_H
 #define DLAB_TXN_VERDICT_H
 
-#include "lab.h"
-#include "txn_model.h"
+#include "judge/check/txn_model.h"
+#include "judge/lab/lab.h"
 
 /* In a Maelstrom test, the verdict's source is this, followed by Elle's name of the anomaly. */
 #define TXN_SOURCE_ELLE "Elle: "

@@ -1,9 +1,9 @@
 /* txn_workload.c - generates transactions as Elle does, and turns the replies into the checker's input. */
 #include "txn_workload.h"
 
-#include "kit.h"
-#include "live_check.h"
-#include "pair_index.h"
+#include "judge/check/pair_index.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/kit.h"
 #include "txn_verdict.h"
 
 enum { KEY_COUNT = 10, TXN_LENGTH = 4, WRITES_PER_KEY = 16 };

@@ -6,8 +6,8 @@
 #ifndef DLAB_TXN_WORKLOAD_H
 #define DLAB_TXN_WORKLOAD_H
 
-#include "lab.h"
-#include "txn_model.h"
+#include "judge/check/txn_model.h"
+#include "judge/lab/lab.h"
 
 /* A longer transaction might not fit into one message. */
 enum { TXN_LENGTH_MAX = 1000 };

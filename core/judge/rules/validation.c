@@ -1,9 +1,9 @@
 /* validation.c - see validation.h. */
 #include "validation.h"
 
-#include "calls.h"
-#include "claims.h"
-#include "proto.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/claims.h"
+#include "trace/proto.h"
 
 void need_rejected(struct play *p, int node, const char *const *requests)
 {

@@ -4,7 +4,7 @@
 #ifndef DLAB_VALIDATION_H
 #define DLAB_VALIDATION_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* In a test with malformed messages, sends each request to the node and requires error 12. The list ends with NULL.
  * Call it after the part's other checks, because the requests join the history. */

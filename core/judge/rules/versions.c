@@ -3,14 +3,14 @@
 
 #include <stdlib.h>
 
+#include "judge/check/pair_index.h"
+#include "judge/lab/live_check.h"
+#include "judge/play/diagnosis/op_claims.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/scene.h"
+#include "trace/field.h"
 #include "carried.h"
 #include "copies.h"
-#include "field.h"
-#include "live_check.h"
-#include "op_claims.h"
-#include "pair_index.h"
-#include "scene.h"
-#include "suspects.h"
 
 struct shown {
 	int64_t *value;

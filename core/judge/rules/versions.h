@@ -7,7 +7,7 @@
 #ifndef DLAB_VERSIONS_H
 #define DLAB_VERSIONS_H
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 /* For a final read that misses a write. Which mechanism should have delivered it depends on the test. */
 #define PROPERTY_REPLICAS_CONVERGE "replica convergence"

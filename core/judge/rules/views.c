@@ -2,15 +2,15 @@
  * Chandra and Toueg call it (1996), with times. */
 #include <ctype.h>
 
-#include "canon.h"
-#include "claims.h"
-#include "fault.h"
-#include "field.h"
-#include "hint_conditions.h"
-#include "kit.h"
-#include "phase.h"
-#include "query.h"
-#include "scene.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/kit.h"
+#include "judge/play/scene.h"
+#include "trace/canon.h"
+#include "trace/fault.h"
+#include "trace/field.h"
 #include "sight.h"
 #include "views.h"
 

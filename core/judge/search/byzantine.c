@@ -1,7 +1,7 @@
 #include "byzantine.h"
 
+#include "fabric/traitor.h"
 #include "message_mutator.h"
-#include "traitor.h"
 
 enum { STREAM_BYZANTINE = 57, REQUEST_DELAY_MS = 400 };
 

@@ -10,10 +10,10 @@
 #ifndef DLAB_BYZANTINE_H
 #define DLAB_BYZANTINE_H
 
-#include "advice.h"
-#include "interceptor.h"
-#include "lab.h"
-#include "traitor.h"
+#include "fabric/interceptor.h"
+#include "fabric/traitor.h"
+#include "judge/lab/lab.h"
+#include "verdict/advice.h"
 
 /* What a round's partition may do to a message between two correct nodes. */
 enum correct_links { LINKS_LOSSY, LINKS_DELAYED, LINKS_SYNCHRONOUS };

@@ -1,6 +1,6 @@
 #include "byzantine.h"
 
-#include "byzantine_mark.h"
+#include "trace/byzantine_mark.h"
 
 /* The message whose arrival led to this event, or NULL. */
 static const struct event *trigger_of(const struct trace *t, uint64_t seq)

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "message_fault.h"
-#include "node_steps.h"
+#include "trace/message_fault.h"
+#include "trace/node_steps.h"
 
 struct counter {
 	uint64_t key;

@@ -9,7 +9,7 @@
 #ifndef DLAB_FAULT_SCHEDULE_H
 #define DLAB_FAULT_SCHEDULE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum { SCHEDULE_FAULTS_MAX = 8, SCHEDULE_POINT_MAX = 96, SCHEDULE_LABEL_MAX = 40, SCHEDULE_WORKLOAD_MAX = 80 };
 

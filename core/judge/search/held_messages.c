@@ -2,7 +2,7 @@
  *
  * Half are held for a random time. The others are released at a transition of their receiver (transitions.c), so they
  * reach a node that has moved on. No message is duplicated. */
-#include "message_fault.h"
+#include "trace/message_fault.h"
 #include "strategy.h"
 #include "strategy_parts.h"
 

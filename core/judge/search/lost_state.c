@@ -3,7 +3,7 @@
  * A follower that drops acknowledged entries usually gets them again from its leader, and no client notices. So the
  * leader and the followers that heard from it last are cut off, as many as leave a majority, until the others have had
  * time to elect a leader. That follows each report of a shorter log, and every second restart. */
-#include "canon.h"
+#include "trace/canon.h"
 #include "strategy.h"
 
 enum { STREAM_LOST_STATE = 75, ISOLATIONS_MOST = 3, ISOLATION_MS = 700 };

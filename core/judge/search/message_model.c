@@ -1,6 +1,6 @@
 #include "strategy_parts.h"
 
-#include "message_fault.h"
+#include "trace/message_fault.h"
 
 enum {
 	STORM_DELAY_MS = 1000, /* every storm with delays has some of this length (storm.c) */

@@ -1,6 +1,6 @@
 #include "message_mutator.h"
 
-#include "field.h"
+#include "trace/field.h"
 
 enum { FIRST_KIND = ALTERED_NUMBER, KINDS = ALTERED_COUNT - FIRST_KIND, ENVELOPE_BYTES = 200 };
 

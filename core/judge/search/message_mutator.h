@@ -6,8 +6,8 @@
 #ifndef DLAB_MESSAGE_MUTATOR_H
 #define DLAB_MESSAGE_MUTATOR_H
 
+#include "trace/byzantine_mark.h"
 #include "byzantine.h"
-#include "byzantine_mark.h"
 
 /* --- round_partitions.c: network partitions that belong to a round of the protocol, not to a period of time.
  *

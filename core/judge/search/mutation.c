@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "field.h"
+#include "trace/field.h"
 
 enum { RECENT_VALUES = 4, RECENT_MESSAGES = 24, TRIES = 16 };
 

@@ -6,7 +6,7 @@
  *     other nodes are held, so that the old replies are all it has.
  * Each time, one message comes from every sender of that type, so old votes can form a quorum. A message that was
  * duplicated before is left alone. */
-#include "message_fault.h"
+#include "trace/message_fault.h"
 #include "strategy.h"
 #include "strategy_parts.h"
 

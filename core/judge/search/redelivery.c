@@ -1,6 +1,6 @@
 #include "redelivery.h"
 
-#include "message_fault.h"
+#include "trace/message_fault.h"
 
 static void drop_smallest(struct past_messages *m)
 {

@@ -5,7 +5,7 @@
 #ifndef DLAB_REDELIVERY_H
 #define DLAB_REDELIVERY_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum { PAST_MESSAGES_MAX = 24 };
 

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "message_fault.h"
+#include "trace/message_fault.h"
 #include "strategy_parts.h"
 
 enum { QUICK_MS = 2 }; /* until a `restart`, and until a duplicate that may not be late */

@@ -5,7 +5,7 @@
 #ifndef DLAB_STRATEGY_H
 #define DLAB_STRATEGY_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 typedef void (*search_action)(struct play *, void *arg);
 

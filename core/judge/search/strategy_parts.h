@@ -2,7 +2,7 @@
 #ifndef DLAB_STRATEGY_PARTS_H
 #define DLAB_STRATEGY_PARTS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* --- message_model.c: what a lab's fault model allows a storm to do to single messages.
  *

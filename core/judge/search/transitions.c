@@ -1,7 +1,7 @@
 #include "strategy_parts.h"
 
-#include "canon.h"
-#include "field.h"
+#include "trace/canon.h"
+#include "trace/field.h"
 
 enum {
 	TYPE_SLOTS = 64,

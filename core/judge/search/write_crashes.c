@@ -2,7 +2,7 @@
  *
  * No link is cut, so earlier messages reach the new incarnation. For a third of the crashes, the node first gets the
  * message undisturbed, and crashes over a late copy. The fabric must support FAULT_WRITECRASH. */
-#include "message_fault.h"
+#include "trace/message_fault.h"
 #include "strategy.h"
 #include "strategy_parts.h"
 

@@ -3,11 +3,11 @@
 #include <glob.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "course_view.h"
-#include "mit_course.h"
-#include "scenario_test.h"
-#include "test_alias.h"
+#include "base/compare.h"
+#include "base/test_alias.h"
+#include "course/course_view.h"
+#include "judge/lab/mit_course.h"
+#include "judge/play/scenario_test.h"
 
 const struct lab *catalogue_lab(const char *id)
 {

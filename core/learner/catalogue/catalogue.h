@@ -2,8 +2,8 @@
 #ifndef DLAB_CATALOGUE_H
 #define DLAB_CATALOGUE_H
 
-#include "base.h"
-#include "registry.h"
+#include "base/base.h"
+#include "judge/lab/registry.h"
 
 enum { STAGE_COUNT = 9 };
 

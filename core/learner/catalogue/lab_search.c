@@ -3,11 +3,11 @@
 #include <dirent.h>
 #include <stdlib.h>
 
-#include "files.h"
-#include "lab_folder.h"
-#include "lesson_files.h"
-#include "registry.h"
-#include "server_lab.h"
+#include "base/files.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/folder/server_lab.h"
+#include "judge/lab/registry.h"
+#include "scenario/lesson_files.h"
 
 #define RESTRICTED_VARIABLE "DLAB_ONLY_NAMED_LABS"
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_LAB_SEARCH_H
 #define DLAB_LAB_SEARCH_H
 
-#include "base.h"
+#include "base/base.h"
 
 #define LABS_VARIABLE "DLAB_LABS"
 

@@ -1,9 +1,9 @@
 #include "phase_list.h"
 
-#include "byzantine.h"
-#include "mark.h"
-#include "phase.h"
-#include "phase_log.h"
+#include "judge/lab/mark.h"
+#include "judge/lab/phase.h"
+#include "judge/search/byzantine.h"
+#include "trace/phase_log.h"
 
 static const char *needs_text(unsigned needs)
 {

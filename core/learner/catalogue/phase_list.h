@@ -2,7 +2,7 @@
 #ifndef DLAB_PHASE_LIST_H
 #define DLAB_PHASE_LIST_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* [{id, title, kind: "phase" | "variant", needs, some_seeds, variant?}]. A variant's phases follow it, and name
  * it. Owned by the caller. */

@@ -1,9 +1,9 @@
 #include "roadmap.h"
 
+#include "base/file_list.h"
+#include "course/course_view.h"
+#include "judge/lab/mit_course.h"
 #include "catalogue.h"
-#include "course_view.h"
-#include "file_list.h"
-#include "mit_course.h"
 
 enum track { MAIN_PATH, ELECTIVE, PROMOTED /* on the main path since 0.3.0; an elective before */ };
 

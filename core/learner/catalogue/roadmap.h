@@ -6,7 +6,7 @@
 #ifndef DLAB_ROADMAP_H
 #define DLAB_ROADMAP_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* The short route, for a learner who knows the basics. Its lessons need no lab that it skips. */
 #define SHORT_ROUTE "echo raft raft-kv"

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
+#include "judge/play/live/scenario_files.h"
 #include "catalogue.h"
-#include "scenario_files.h"
 
 static int check_unique(const struct scenario_set *set, const struct scenario_entry *added, struct err *e)
 {

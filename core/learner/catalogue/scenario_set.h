@@ -2,7 +2,7 @@
 #ifndef DLAB_SCENARIO_SET_H
 #define DLAB_SCENARIO_SET_H
 
-#include "scenario_test.h"
+#include "judge/play/scenario_test.h"
 
 /* All zero: empty. */
 struct scenario_set {

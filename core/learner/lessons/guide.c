@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "course_lesson.h"
-#include "files.h"
-#include "markdown_source.h"
-#include "workspace.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/markdown_source.h"
+#include "base/workspace.h"
+#include "course/course_lesson.h"
+#include "learner/catalogue/catalogue.h"
 
 enum { GUIDE_MAX = 1 << 20 };
 

@@ -8,7 +8,7 @@
 #ifndef DLAB_GUIDE_H
 #define DLAB_GUIDE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Invisible in Markdown. The item after it begins a new list, and so keeps its number. */
 #define GUIDE_LIST_BREAK "\n[//]: #\n\n"

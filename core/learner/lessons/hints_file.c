@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "slice_split.h"
+#include "base/slice_split.h"
 
 static struct slice take_line(struct slice *text)
 {

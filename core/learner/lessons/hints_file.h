@@ -5,7 +5,7 @@
 #ifndef DLAB_HINTS_FILE_H
 #define DLAB_HINTS_FILE_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { HINT_LEVELS_MAX = 9 };
 

@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
-#include "advice.h"
-#include "compare.h"
+#include "base/compare.h"
+#include "verdict/advice.h"
 #include "guide.h"
 
 /* Ignores case, and takes a line break for a space. */

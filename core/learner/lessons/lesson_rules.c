@@ -3,8 +3,8 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "finding_data.h"
+#include "base/compare.h"
+#include "trace/finding_data.h"
 #include "guide.h"
 
 enum { DIGITS_MAX = 4 };

@@ -2,7 +2,7 @@
 #ifndef DLAB_LESSON_RULES_H
 #define DLAB_LESSON_RULES_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* All slices are borrowed from the lesson's source. */
 struct lesson_rule {

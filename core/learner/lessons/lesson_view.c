@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "course_lesson.h"
-#include "course_view.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/slice_split.h"
+#include "base/workspace.h"
+#include "course/course_lesson.h"
+#include "course/course_view.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/lesson_language.h"
 #include "guide.h"
-#include "lesson_language.h"
-#include "slice_split.h"
-#include "workspace.h"
 
 #define BREAK_IT "### Break it\n"
 #define GUESS "**Guess.**"

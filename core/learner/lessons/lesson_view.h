@@ -7,7 +7,7 @@
 #ifndef DLAB_LESSON_VIEW_H
 #define DLAB_LESSON_VIEW_H
 
-#include "language.h"
+#include "learner/workspace/language.h"
 
 #define LESSON_ANSWER_OPEN "<details>\n<summary>Answer</summary>\n"
 #define LESSON_ANSWER_CLOSE "</details>\n"

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "catalogue.h"
+#include "base/workspace.h"
+#include "learner/catalogue/catalogue.h"
 #include "guide.h"
-#include "workspace.h"
 
 #define TOPICS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_MANUAL_H
 #define DLAB_MANUAL_H
 
-#include "language.h"
+#include "learner/workspace/language.h"
 
 /* `dlab help`, `dlab guide`, the site and the README have the same groups. */
 struct manual_group {

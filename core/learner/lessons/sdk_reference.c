@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/sdk_version.h"
+#include "base/workspace.h"
+#include "learner/workspace/lesson_language.h"
 #include "guide.h"
-#include "lesson_language.h"
-#include "sdk_version.h"
-#include "workspace.h"
 
 enum { SDK_FILE_MAX = 1 << 20 };
 

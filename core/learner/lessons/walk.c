@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "registry.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "judge/lab/registry.h"
 
 enum { PARTS_MAX = 9, PATCH_MAX = 1 << 20 };
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_WALK_H
 #define DLAB_WALK_H
 
-#include "lab.h"
-#include "style.h"
+#include "base/style.h"
+#include "judge/lab/lab.h"
 
 /* Reads a part's patch, which is empty if the part needs no new code. Returns its number, from 1; 0 if there is none;
  * or -1 and an error. */

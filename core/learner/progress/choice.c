@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "course_view.h"
-#include "files.h"
-#include "roadmap.h"
+#include "base/files.h"
+#include "course/course_view.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
 
 enum {
 	CHOICE_BYTES_MAX = 4096,

@@ -2,8 +2,8 @@
 #ifndef DLAB_CHOICE_H
 #define DLAB_CHOICE_H
 
-#include "lab.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/lab/lab.h"
 
 struct choice {
 	const struct lab *start;    /* the main path continues from here; NULL: from its beginning */

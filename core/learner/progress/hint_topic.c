@@ -3,20 +3,20 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "advice.h"
-#include "catalogue.h"
-#include "explanation.h"
-#include "files.h"
-#include "finding_data.h"
-#include "lesson_language.h"
-#include "markdown_source.h"
-#include "mit_words.h"
-#include "phase_log.h"
+#include "base/files.h"
+#include "base/markdown_source.h"
+#include "base/test_alias.h"
+#include "base/text.h"
+#include "export/runfile.h"
+#include "judge/play/scenario_test.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/lesson_language.h"
+#include "trace/finding_data.h"
+#include "trace/phase_log.h"
+#include "verdict/advice.h"
+#include "verdict/explanation.h"
+#include "verdict/mit_words.h"
 #include "progress.h"
-#include "runfile.h"
-#include "scenario_test.h"
-#include "test_alias.h"
-#include "text.h"
 
 enum { HINTS_MAX = 1 << 20, MEMORY_FORMAT = 1 };
 static const char FORMAT_KEY[] = "_format"; /* cannot be the id of a lab */

@@ -5,9 +5,9 @@
 #ifndef DLAB_HINT_TOPIC_H
 #define DLAB_HINT_TOPIC_H
 
-#include "hints_file.h"
-#include "lab.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/lab/lab.h"
+#include "learner/lessons/hints_file.h"
 
 #define HINT_CAUSES_CAUTION "These questions often lead to the bug. They are not findings about your code."
 

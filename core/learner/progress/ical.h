@@ -5,7 +5,7 @@
 
 #include <time.h>
 
-#include "base.h"
+#include "base/base.h"
 
 struct ical_event {
 	const char *uid;             /* the same for the same thing, whenever it is written; no other thing's anywhere */

@@ -1,8 +1,8 @@
 #include "later_part.h"
 
-#include "finding_data.h"
-#include "lesson_rules.h"
-#include "lesson_view.h"
+#include "learner/lessons/lesson_rules.h"
+#include "learner/lessons/lesson_view.h"
+#include "trace/finding_data.h"
 #include "road.h"
 
 /* NULL if every test has passed. */

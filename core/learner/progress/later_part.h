@@ -2,7 +2,7 @@
 #ifndef DLAB_LATER_PART_H
 #define DLAB_LATER_PART_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* Sets "later_part" in a violation (live_report.h), if `argv` is the node of the current workspace, and the rule or a
  * restart in the run needs a part after the one that the learner is working on. */

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "course_view.h"
-#include "reference.h"
-#include "workspace_labs.h"
+#include "course/course_view.h"
+#include "learner/workspace/reference.h"
+#include "learner/workspace/workspace_labs.h"
 
 /* Frees the line. */
 static void add(struct next_commands *c, const char *why, char *line)

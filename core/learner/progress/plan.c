@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "reference.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/reference.h"
 #include "road.h"
 
 /* Who learns writes about so many lines in an hour that stay: most of the time goes into finding out which. */

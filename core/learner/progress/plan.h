@@ -5,8 +5,8 @@
 #ifndef DLAB_PLAN_H
 #define DLAB_PLAN_H
 
+#include "base/workspace.h"
 #include "progress.h"
-#include "workspace.h"
 
 enum task_kind { TASK_READ, TASK_PART, TASK_PROJECT };
 

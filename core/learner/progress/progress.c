@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "locked_folder.h"
+#include "base/locked_folder.h"
 
 enum { VERSION = 1, BUSY_MS = 20000 };
 

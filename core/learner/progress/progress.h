@@ -16,7 +16,7 @@
 #include <sqlite3.h>
 #include <stdbool.h>
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 struct progress;
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { BUSY_MS = 20000, PROGRESS_BYTES_MAX = 16 << 20 };
 enum health { INTACT, DAMAGED, UNREADABLE };

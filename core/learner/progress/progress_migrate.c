@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "sdk_version.h"
-#include "test_alias.h"
-#include "workspace.h"
+#include "base/sdk_version.h"
+#include "base/test_alias.h"
+#include "base/workspace.h"
 
 /* The points of each test in dlab 0.1.0, as SQL rows. */
 static const struct { const char *lab, *rows; } first_weights[] = {

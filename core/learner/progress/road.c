@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "course_view.h"
+#include "course/course_view.h"
 
 /* A workspace that names no labs at all is none to choose by. */
 static bool is_on_road(const struct workspace *w, const struct lab *lab)

@@ -9,13 +9,13 @@
 #ifndef DLAB_ROAD_H
 #define DLAB_ROAD_H
 
-#include "catalogue.h"
+#include "base/workspace.h"
+#include "course/course.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
 #include "choice.h"
-#include "course.h"
 #include "progress.h"
-#include "roadmap.h"
 #include "violation.h"
-#include "workspace.h"
 
 #define SHORT_ROUTE_END "That completes the short route. The main path goes on with the labs that you skipped, " \
 	"and `dlab next LAB` starts any other."

@@ -2,7 +2,7 @@
 
 #include <time.h>
 
-#include "course_text.h"
+#include "course/course_text.h"
 
 static struct progress_row row_of(const struct lab *lab, const struct test *t, struct progress *p, struct arena *a)
 {

@@ -2,7 +2,7 @@
 #ifndef DLAB_STANDING_H
 #define DLAB_STANDING_H
 
-#include "course.h"
+#include "course/course.h"
 #include "progress.h"
 
 struct standing {

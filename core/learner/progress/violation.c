@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "style.h"
-#include "text.h"
+#include "base/style.h"
+#include "base/text.h"
 
 struct violation violation_find(struct progress *p, const struct lab *lab, const struct test *only)
 {

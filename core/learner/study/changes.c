@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "compare.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/files.h"
 
 enum {
 	READ_BYTES_MAX = 1 << 20,

@@ -6,9 +6,9 @@
 #ifndef DLAB_CHANGES_H
 #define DLAB_CHANGES_H
 
-#include "lab.h"
-#include "source_tree.h"
-#include "workspace.h"
+#include "base/source_tree.h"
+#include "base/workspace.h"
+#include "judge/lab/lab.h"
 
 struct changes;
 

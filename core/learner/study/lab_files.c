@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "files.h"
-#include "language.h"
-#include "rebuild.h"
+#include "base/files.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/workspace/language.h"
+#include "runner/reruns/rebuild.h"
 
 static const struct language *language_of(const struct workspace *w)
 {

@@ -4,11 +4,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "runner/reruns/rebuild.h"
 #include "changes.h"
-#include "compare.h"
-#include "file_list.h"
-#include "files.h"
-#include "rebuild.h"
 
 enum { COARSEST_TIMESTAMP_S = 2, LONG_AGO_S = 10, RECORD_BYTES_MAX = 1 << 24 };
 

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "course/course_view.h"
+#include "learner/workspace/workspace_labs.h"
 #include "changes.h"
-#include "course_view.h"
-#include "workspace_labs.h"
 
 static int part_index(const struct study *s, const struct part *part)
 {

@@ -7,8 +7,8 @@
 #ifndef DLAB_STUDY_H
 #define DLAB_STUDY_H
 
-#include "road.h"
-#include "style.h"
+#include "base/style.h"
+#include "learner/progress/road.h"
 #include "test_process.h"
 
 enum study_state {

@@ -8,9 +8,9 @@
 #include <unistd.h>
 #include <wordexp.h>
 
-#include "guide.h"
-#include "lesson_view.h"
-#include "subprocess.h"
+#include "base/subprocess.h"
+#include "learner/lessons/guide.h"
+#include "learner/lessons/lesson_view.h"
 
 enum { NOT_STARTED = 127, POLL_MS = 50 };
 

@@ -3,12 +3,12 @@
 #include <time.h>
 
 #include "changes.h"
-#include "code_findings.h"
-#include "exit_status.h"
-#include "compare.h"
+#include "verdict/code_findings.h"
+#include "base/exit_status.h"
+#include "base/compare.h"
 #include "study.h"
-#include "lesson_language.h"
-#include "verdict_text.h"
+#include "learner/workspace/lesson_language.h"
+#include "verdict/verdict_text.h"
 
 enum {
 	SETTLE_MS = 100, /* an editor may write several files */

@@ -6,9 +6,9 @@
  * if it is the learner's, or else to the number of rounds that it has interrupted. */
 #include <stdlib.h>
 
+#include "base/compare.h"
+#include "course/course_view.h"
 #include "changes.h"
-#include "compare.h"
-#include "course_view.h"
 #include "study.h"
 
 enum { INTERRUPTIONS_MAX = 3 };

@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "course_view.h"
-#include "scenario_files.h"
-#include "text.h"
-#include "verdict_layout.h"
-#include "verdict_text.h"
+#include "base/compare.h"
+#include "base/text.h"
+#include "course/course_view.h"
+#include "judge/play/live/scenario_files.h"
+#include "verdict/verdict_layout.h"
+#include "verdict/verdict_text.h"
 
 enum {
 	BAR_W = 10, NARROW_W = 56, DETAILS_MAX = 1 << 15, SLOW_S = 2,

@@ -8,8 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "exit_status.h"
-#include "subprocess.h"
+#include "base/exit_status.h"
+#include "base/subprocess.h"
 
 enum { CAPTURE_MAX = 64 << 20 };
 

@@ -4,7 +4,7 @@
 
 #include <sys/types.h>
 
-#include "test_events.h"
+#include "runner/test_events.h"
 
 /* All zeros is a process that was never started. */
 struct test_process {

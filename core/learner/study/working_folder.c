@@ -10,8 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
 
 enum { SCANNED_ENTRIES_MAX = 600, SHOWN_NAME_COLUMNS = 60 };
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { SOURCE_BYTES_MAX = 1 << 20 };
 

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "registry.h"
-#include "server_lab.h"
-#include "server_node.h"
+#include "base/files.h"
+#include "fabric/server_node.h"
+#include "judge/folder/server_lab.h"
+#include "judge/lab/registry.h"
 
 char *exercise_folder(const struct workspace *w, const struct lab *lab)
 {

@@ -3,8 +3,8 @@
 #ifndef DLAB_EXERCISE_H
 #define DLAB_EXERCISE_H
 
-#include "lab.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/lab/lab.h"
 
 /* The path of the learner's copy, which need not exist. Owned by the caller. */
 char *exercise_folder(const struct workspace *, const struct lab *);

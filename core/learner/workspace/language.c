@@ -3,10 +3,10 @@
 #include <glob.h>
 #include <stdlib.h>
 
-#include "cargo_workspace.h"
-#include "catalogue.h"
-#include "course_view.h"
-#include "files.h"
+#include "base/cargo_workspace.h"
+#include "base/files.h"
+#include "course/course_view.h"
+#include "learner/catalogue/catalogue.h"
 #include "lesson_language.h"
 
 enum { REMARKS_MAX = 1 << 16, SNIPPETS_MAX = 1 << 20 };

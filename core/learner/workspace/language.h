@@ -2,8 +2,8 @@
 #ifndef DLAB_LANGUAGE_H
 #define DLAB_LANGUAGE_H
 
-#include "lab.h"
-#include "language_table.h"
+#include "base/language_table.h"
+#include "judge/lab/lab.h"
 
 /* Like language_find, with the layout that an existing workspace has. `doc` is its dlab.json. */
 const struct language *language_in_workspace(const char *name, const char *root, const json_t *doc);

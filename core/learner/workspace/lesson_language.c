@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "catalogue.h"
-#include "compare.h"
-#include "files.h"
-#include "workspace.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "learner/catalogue/catalogue.h"
 
 enum { TRANSLATIONS_MAX = 1 << 20 };
 

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "db_file.h"
-#include "runfile.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "export/runfile.h"
+#include "trace/store/db_file.h"
 
 static void remove_run(const char *folder, const char *name)
 {

@@ -3,14 +3,14 @@
 #include <glob.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "file_list.h"
-#include "files.h"
-#include "go_version.h"
-#include "lab_folder.h"
-#include "registry.h"
-#include "slice_split.h"
-#include "workspace.h"
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/go_version.h"
+#include "base/slice_split.h"
+#include "base/workspace.h"
+#include "judge/folder/lab_folder.h"
+#include "judge/lab/registry.h"
 #include "workspace_labs.h"
 
 enum { SOURCE_MAX = 1 << 20 };

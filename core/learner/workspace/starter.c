@@ -4,9 +4,9 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "calls.h"
-#include "compare.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "judge/lab/calls.h"
 #include "lesson_language.h"
 #include "template.h"
 

@@ -1,7 +1,7 @@
 /* template.c - fills in line by line; what a line has become is broken where it is too long. */
 #include "template.h"
 
-#include "slice_split.h"
+#include "base/slice_split.h"
 
 enum { TAB = 8 };
 

@@ -7,7 +7,7 @@
 #ifndef DLAB_TEMPLATE_H
 #define DLAB_TEMPLATE_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct blank {
 	const char *name;                /* "LAB"; NULL ends a table */

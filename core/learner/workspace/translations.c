@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 enum { PLACEHOLDERS_MAX = 8 };
 

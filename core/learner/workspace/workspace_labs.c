@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cargo_workspace.h"
-#include "files.h"
+#include "base/cargo_workspace.h"
+#include "base/files.h"
+#include "base/locked_folder.h"
+#include "base/sdk_version.h"
+#include "judge/folder/server_lab.h"
 #include "language.h"
-#include "locked_folder.h"
-#include "sdk_version.h"
-#include "server_lab.h"
 
 static struct { int fd, depth; } lock;
 

@@ -3,8 +3,8 @@
 #ifndef DLAB_WORKSPACE_LABS_H
 #define DLAB_WORKSPACE_LABS_H
 
+#include "base/workspace.h"
 #include "language.h"
-#include "workspace.h"
 
 /* Waits until no other command is changing the workspace, and then reads dlab.json again. Calls may nest. */
 void workspace_lock(struct workspace *);

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "process/guard.h"
+#include "process/rough_clock.h"
 #include "fork_server_source.h" /* made from fork_server.py */
-#include "guard.h"
-#include "rough_clock.h"
 
 enum { REQUEST_BYTES = 60000 /* as in fork_server.py */, ANSWER_LIMIT_MS = 10000, FDS_MAX = 3 };
 

@@ -7,8 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "guard.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "process/guard.h"
 
 enum { RUNS_PER_HASH_SEEDS = 256 }; /* consecutive run seeds that share their hash seeds, and so their servers */
 enum { COMPILER_WARNS = -2, INSPECTS_STACK = -3, SCRIPT_CHANGED = -4 }; /* a server sends these instead of a pid */

@@ -7,8 +7,8 @@
 #ifndef DLAB_FORK_SERVER_H
 #define DLAB_FORK_SERVER_H
 
-#include "child.h"
-#include "vtime.h"
+#include "process/child.h"
+#include "vtime/vtime.h"
 
 enum { HASH_SEEDS = 8 };
 

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "files.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/workspace.h"
 
 static bool runs(char *const *argv, const char *program)
 {

@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../preload/checkpoint_protocol.h"
+#include "preload/checkpoint_protocol.h"
 #include "fork_server.h"
-#include "preload_library.h"
+#include "process/preload_library.h"
 #include "checkpoint_library.h" /* made from core/preload/checkpoint*.c */
 
 enum {

@@ -12,7 +12,7 @@
 
 #include <sys/types.h>
 
-#include "child.h"
+#include "process/child.h"
 
 struct fork_servers;
 struct guard;

@@ -6,8 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "guard.h"
-#include "subprocess.h"
+#include "base/subprocess.h"
+#include "process/guard.h"
 
 bool await_output(int fd, int limit_ms)
 {

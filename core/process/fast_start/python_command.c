@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "workspace.h"
+#include "base/workspace.h"
 
 enum { HEAD_BYTES = 128 /* the shortest limit that Linux has had for a #! line */, SHEBANG_WORDS = 2 };
 

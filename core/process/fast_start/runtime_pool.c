@@ -5,11 +5,11 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "../preload/clock_protocol.h"
+#include "base/workspace.h"
+#include "preload/clock_protocol.h"
+#include "process/stranger.h"
 #include "fork_server.h"
 #include "node_pool.h"
-#include "stranger.h"
-#include "workspace.h"
 
 #define PROGRAM_ENDED "the program ended" /* the reason that both hosts give */
 

@@ -21,7 +21,7 @@
 
 #include <stdbool.h>
 
-#include "child.h"
+#include "process/child.h"
 
 #define RUNTIME_END "\0end\n"
 #define RUNTIME_READY "\0ready\n"

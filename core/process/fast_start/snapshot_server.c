@@ -7,10 +7,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "process/guard.h"
+#include "process/rough_clock.h"
+#include "vtime/snapshot.h"
 #include "fork_plan_source.h" /* made from fork_plan.py */
-#include "guard.h"
-#include "rough_clock.h"
-#include "snapshot.h"
 
 enum { LOCKSTEP, VIRTUAL_TIME, MODES };
 static const char *const mode_names[MODES] = { "lockstep", "vtime" }; /* as in fork_plan.py and fork_server.py */

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "base/workspace.h"
 #include "rebuild.h"
-#include "workspace.h"
 
 enum { ADDRESSES_MAX = 4000, OUTPUT_MAX = 8 << 20 };
 

@@ -5,14 +5,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "code_findings.h"
-#include "compare.h"
-#include "explanation.h"
-#include "files.h"
-#include "launcher.h"
-#include "program_kind.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "base/style.h"
+#include "fabric/launcher.h"
+#include "process/program_kind.h"
+#include "verdict/code_findings.h"
+#include "verdict/explanation.h"
 #include "rebuild.h"
-#include "style.h"
 
 enum { KEPT_MAX = 1 << 20, SHOWN_MAX = 2 };
 

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "text.h"
+#include "base/compare.h"
+#include "base/text.h"
 
 enum { FUNCTION_COLUMNS = 80 };
 

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "box.h"
-#include "stranger.h"
-#include "subprocess.h"
+#include "base/subprocess.h"
+#include "process/stranger.h"
+#include "sandbox/box.h"
 
 static int run_plainly(const char *folder, char *const *argv, char *const *env, int out)
 {

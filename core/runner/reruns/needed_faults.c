@@ -2,14 +2,14 @@
 
 #include <stdlib.h>
 
-#include "advice.h"
-#include "determinism.h"
-#include "fault_summary.h"
-#include "finding_data.h"
-#include "phase.h"
-#include "server_node.h"
+#include "fabric/server_node.h"
+#include "judge/lab/phase.h"
+#include "runner/determinism.h"
+#include "trace/finding_data.h"
+#include "trace/store/store_meta.h"
+#include "verdict/advice.h"
+#include "verdict/fault_summary.h"
 #include "shrink.h"
-#include "store_meta.h"
 
 enum {
 	RERUNS_MAX = 40, EVENTS_BUDGET = 120000, /* of all reruns together */

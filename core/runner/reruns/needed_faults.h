@@ -6,7 +6,7 @@
 #ifndef DLAB_NEEDED_FAULTS_H
 #define DLAB_NEEDED_FAULTS_H
 
-#include "jobs.h"
+#include "runner/jobs.h"
 
 /* False if the environment variable DLAB_NO_SHRINK turns the search off. */
 bool needed_faults_enabled(void);

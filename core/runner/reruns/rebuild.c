@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { SCRIPT_MAX = 1 << 16, OUTPUT_MAX = 15 << 20 };
 

@@ -4,8 +4,8 @@
 #ifndef DLAB_REBUILD_H
 #define DLAB_REBUILD_H
 
-#include "run.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "judge/play/run.h"
 
 /* The lab's entry in dlab.json, if it has a build command and the run started its "run" command on this machine.
  * Owned by the caller; otherwise NULL. */

@@ -3,19 +3,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "advice.h"
-#include "bounded_call.h"
-#include "code_findings.h"
-#include "docker_pods.h"
-#include "lab_folder.h"
-#include "launcher.h"
-#include "program_kind.h"
+#include "docker/docker_pods.h"
+#include "fabric/launcher.h"
+#include "fabric/server_node.h"
+#include "judge/folder/lab_folder.h"
+#include "process/bounded_call.h"
+#include "process/program_kind.h"
+#include "process/writes.h"
+#include "trace/store/store_meta.h"
+#include "verdict/advice.h"
+#include "verdict/code_findings.h"
 #include "rebuild.h"
 #include "sanitizer_rerun.h"
-#include "server_node.h"
 #include "source_lines.h"
-#include "store_meta.h"
-#include "writes.h"
 
 enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3, STACKS_SLOWER = 4, SEARCH_SLOWER = 10, SPARE_S = 10 };
 enum { STACKS_EVENTS_MAX = 100000 }; /* for a safety violation; a flood or a hang is found by its line */

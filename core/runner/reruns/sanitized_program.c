@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "compare.h"
-#include "files.h"
-#include "program_kind.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "process/program_kind.h"
 #include "rebuild.h"
 
 /* NULL if a link leads out of the workspace, where a submission must not make dlab write. */

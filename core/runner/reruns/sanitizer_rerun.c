@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
-#include "advice.h"
-#include "call_stacks.h"
-#include "code_findings.h"
-#include "jobs.h"
-#include "node_steps.h"
+#include "fabric/stack_probe.h"
+#include "runner/jobs.h"
+#include "trace/call_stacks.h"
+#include "trace/node_steps.h"
+#include "trace/store/store.h"
+#include "verdict/advice.h"
+#include "verdict/code_findings.h"
+#include "verdict/stack_trace.h"
 #include "source_lines.h"
-#include "stack_probe.h"
-#include "stack_trace.h"
-#include "store.h"
 
 enum {
 	REPORTS_MAX = 32, REPORT_LINES = 120,

@@ -4,7 +4,7 @@
 #ifndef DLAB_SANITIZER_RERUN_H
 #define DLAB_SANITIZER_RERUN_H
 
-#include "run.h"
+#include "judge/play/run.h"
 
 /* Whether a node of the failed run ended by itself. */
 bool result_is_crash(const struct result *);

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
-#include "compare.h"
-#include "jobs.h"
+#include "base/compare.h"
+#include "runner/jobs.h"
 
 /* Without some of its faults a run may last longer and inject new ones. So many more are left out of each stream. */
 enum { EXTRA_FAULTS = 4096 };

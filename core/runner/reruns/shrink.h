@@ -4,8 +4,8 @@
 
 #include <signal.h>
 
-#include "ddmin.h"
-#include "run.h"
+#include "judge/check/ddmin.h"
+#include "judge/play/run.h"
 
 struct shrink {
 	struct run_spec spec;   /* borrows as run.h says; its skip is what the failing run left out */

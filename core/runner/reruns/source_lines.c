@@ -3,14 +3,14 @@
 #include <signal.h>
 #include <stdlib.h>
 
-#include "advice.h"
-#include "call_stacks.h"
-#include "explanation.h"
-#include "node_steps.h"
+#include "judge/play/diagnosis/slips.h"
+#include "trace/call_stacks.h"
+#include "trace/node_steps.h"
+#include "trace/store/store_meta.h"
+#include "verdict/advice.h"
+#include "verdict/explanation.h"
+#include "verdict/stack_trace.h"
 #include "sanitizer_rerun.h"
-#include "slips.h"
-#include "stack_trace.h"
-#include "store_meta.h"
 
 enum { STACKS_COMPARED = 512, OWN_LINES_MAX = 12, AFTER_REQUEST_MS = 1000 };
 

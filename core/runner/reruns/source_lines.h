@@ -2,7 +2,7 @@
 #ifndef DLAB_SOURCE_LINES_H
 #define DLAB_SOURCE_LINES_H
 
-#include "run.h"
+#include "judge/play/run.h"
 
 /* Updates the result and its run file. If it `repeats`, it runs the spec up to the failure. Otherwise only a crash gets
  * a stack, from the node's log. Whatever goes wrong, the verdict stays as it is. */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "files.h"
+#include "base/files.h"
 
 enum { SOURCE_BYTES_MAX = 256 << 10, FILES_MAX = 8, LINES_MAX = 1024, LINE_BYTES_MAX = 400 };
 enum { NAMES_MAX = 32, NAME_BYTES_MAX = 40 };

@@ -2,11 +2,11 @@
 
 #include <signal.h>
 
-#include "jobs.h"
-#include "log_text.h"
-#include "node_steps.h"
-#include "stack_probe.h"
-#include "stack_trace.h"
+#include "fabric/stack_probe.h"
+#include "runner/jobs.h"
+#include "trace/node_steps.h"
+#include "verdict/log_text.h"
+#include "verdict/stack_trace.h"
 
 enum {
 	TEXTS_MAX = 4096, TEXT_BYTES = 8192, NAME_BYTES = 200,

@@ -1,9 +1,9 @@
 
 #include <stdlib.h>
 
+#include "base/shorten.h"
 #include "credentials.h"
 #include "framing.h"
-#include "shorten.h"
 
 enum { LENGTH_PREFIX_MAX = 8, OPENING_MAX = 1024 };
 

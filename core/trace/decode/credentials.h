@@ -6,7 +6,7 @@
 #ifndef DLAB_CREDENTIALS_H
 #define DLAB_CREDENTIALS_H
 
-#include "base.h"
+#include "base/base.h"
 
 enum { CREDENTIAL_CONTEXT_MAX = 128 };
 

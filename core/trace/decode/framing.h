@@ -4,8 +4,8 @@
 #ifndef DLAB_FRAMING_H
 #define DLAB_FRAMING_H
 
+#include "trace/payload_text.h"
 #include "credentials.h"
-#include "payload_text.h"
 
 /* --- conversation.c: reads the two byte streams of a TCP connection as calls and replies. Pure.
  *

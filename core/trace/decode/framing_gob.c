@@ -2,8 +2,8 @@
  * method's name precedes each value, and the two are one message. */
 #include <stdio.h>
 
+#include "base/shorten.h"
 #include "framing.h"
-#include "shorten.h"
 
 enum { RPC_FIELD_METHOD = 1, RPC_FIELD_SEQ, RPC_FIELD_ERROR };
 

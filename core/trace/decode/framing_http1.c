@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/shorten.h"
 #include "framing.h"
-#include "shorten.h"
 
 enum http1_part { HTTP1_HEAD, HTTP1_BODY, HTTP1_CHUNK, HTTP1_TRAILER, HTTP1_UNTIL_CLOSE };
 enum { HTTP1_SWITCHING = 101, HTTP1_OK = 200, HTTP1_NO_CONTENT = 204, HTTP1_NOT_MODIFIED = 304 };

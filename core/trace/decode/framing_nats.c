@@ -2,8 +2,8 @@
  * are messages. A subscription comes last in its packet's label, and inboxes for replies are left out. */
 #include <strings.h>
 
+#include "base/shorten.h"
 #include "framing.h"
-#include "shorten.h"
 
 struct nats {
 	bool is_route;                        /* so an account precedes each subject, unless the route has only one */

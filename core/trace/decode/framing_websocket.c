@@ -1,7 +1,7 @@
 /* framing_websocket.c - the messages of a WebSocket (RFC 6455, section 5), which may be masked, fragmented and
  * compressed (RFC 7692). Pings, pongs and a normal close are not messages. Only an HTTP upgrade begins this framing. */
+#include "base/shorten.h"
 #include "framing.h"
-#include "shorten.h"
 
 enum ws_opcode { WS_CONTINUATION, WS_TEXT, WS_BINARY, WS_CLOSE = 8, WS_PING, WS_PONG };
 enum { WS_FINAL = 0x80, WS_COMPRESSED = 0x40, WS_RESERVED = 0x30, WS_OPCODE = 0x0f, WS_MASKED = 0x80 };

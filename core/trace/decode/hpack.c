@@ -3,8 +3,8 @@
 #include <nghttp2/nghttp2.h>
 #include <stdio.h>
 
-#include "install_advice.h"
-#include "shared_library.h"
+#include "base/install_advice.h"
+#include "net/shared_library.h"
 
 #define NGHTTP2_FUNCTIONS(X) \
 	X(nghttp2_hd_inflate_new) X(nghttp2_hd_inflate_del) X(nghttp2_hd_inflate_change_table_size) \

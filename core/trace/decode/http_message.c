@@ -1,6 +1,6 @@
 #include "framing.h"
 
-#include "shorten.h"
+#include "base/shorten.h"
 
 /* --- labels --- */
 

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "shorten.h"
+#include "base/shorten.h"
 
 /* With its quotes. */
 static struct slice find_json_name(struct slice object)

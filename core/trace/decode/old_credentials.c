@@ -1,7 +1,7 @@
 #include "old_credentials.h"
 
+#include "base/json.h"
 #include "framing.h"
-#include "json.h"
 
 static void replace_text(json_t *record, const char *key, struct buf *text)
 {

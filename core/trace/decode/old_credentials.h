@@ -4,8 +4,8 @@
 #ifndef DLAB_OLD_CREDENTIALS_H
 #define DLAB_OLD_CREDENTIALS_H
 
+#include "trace/event.h"
 #include "credentials.h"
-#include "event.h"
 
 enum { OLD_DIRECTIONS = 256 };
 

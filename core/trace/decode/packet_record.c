@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
+#include "base/shorten.h"
+#include "trace/payload_text.h"
 #include "credentials.h"
 #include "framing.h"
-#include "payload_text.h"
-#include "shorten.h"
 
 /* A program often writes one message in several pieces. A body follows its headers as late as Nagle's algorithm and a
  * delayed acknowledgement allow (RFC 9293, sections 3.7.4 and 3.8.6.3). */

@@ -20,7 +20,7 @@
 #ifndef DLAB_PACKET_RECORD_H
 #define DLAB_PACKET_RECORD_H
 
-#include "net.h"
+#include "net/net.h"
 
 enum { PACKET_TEXT_MAX = 200 };
 

@@ -4,7 +4,7 @@
 
 #include <sqlite3.h>
 
-#include "base.h"
+#include "base/base.h"
 
 /* WAL needs a local file system that can map files into shared memory (https://www.sqlite.org/wal.html). The database
  * need not exist. */

@@ -17,11 +17,11 @@
 #ifndef DLAB_STORE_H
 #define DLAB_STORE_H
 
-#include "arena.h"
-#include "base.h"
-#include "history.h"
-#include "lanes.h"
-#include "trace.h"
+#include "base/arena.h"
+#include "base/base.h"
+#include "trace/history.h"
+#include "trace/lanes.h"
+#include "trace/trace.h"
 
 enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "build_id.h"
-#include "json.h"
+#include "base/build_id.h"
+#include "base/json.h"
 
 enum { IDENTIFIER_MAX = 32 };
 

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "base/owner.h"
+#include "trace/decode/old_credentials.h"
+#include "trace/event_types.h"
+#include "trace/node_steps.h"
+#include "trace/packet_message.h"
 #include "db_file.h"
-#include "event_types.h"
-#include "node_steps.h"
-#include "old_credentials.h"
-#include "owner.h"
-#include "packet_message.h"
 #include "store_meta.h"
 #include "store_ops.h"
 #include "store_tables.h"

@@ -4,8 +4,8 @@
 
 #include <sqlite3.h>
 
-#include "history.h"
-#include "trace.h"
+#include "trace/history.h"
+#include "trace/trace.h"
 
 enum {
 	STORE_TABLES = 11,

@@ -15,8 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "build_id.h"
-#include "owner.h"
+#include "base/build_id.h"
+#include "base/owner.h"
 #include "store_meta.h"
 #include "store_tables.h"
 

@@ -4,7 +4,7 @@
 #ifndef DLAB_STORED_LINKS_H
 #define DLAB_STORED_LINKS_H
 
-#include "exchanges.h"
+#include "trace/exchanges.h"
 #include "store.h"
 
 /* All zero: it has seen no event. */

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/records.h"
 #include "key_index.h"
-#include "moodle_worksheet.h"
 #include "person_name.h"
-#include "records.h"
 
 /* The best match wins. A suffix match ranks between BY_PROFILE and BY_NAME, by its length. */
 enum { NO_MATCH, BY_PROFILE, BY_NAME = 1000, BY_ID, EXACT, BY_PARTICIPANT };

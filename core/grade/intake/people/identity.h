@@ -18,7 +18,7 @@
 #ifndef DLAB_IDENTITY_H
 #define DLAB_IDENTITY_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* An identity with one empty person; owned. */
 json_t *identity_new(void);

@@ -3,7 +3,7 @@
 #ifndef DLAB_KEY_INDEX_H
 #define DLAB_KEY_INDEX_H
 
-#include "base.h"
+#include "base/base.h"
 
 struct key_entry {
 	uint64_t key;

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "grade/intake/records.h"
 #include "identity.h"
 #include "person_name.h"
-#include "records.h"
 
 /* "submission" stands in for a person without any ID. */
 static const char *const id_fields[] = { "canvas_id", "email", "number", "login", "github", "identifier",

@@ -10,7 +10,7 @@
 #ifndef DLAB_PERSON_INDEX_H
 #define DLAB_PERSON_INDEX_H
 
-#include "json.h"
+#include "base/json.h"
 
 #define PERSON_NONE SIZE_MAX
 

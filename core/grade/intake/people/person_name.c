@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <wctype.h>
 
-#include "compare.h"
-#include "utf8.h"
+#include "base/compare.h"
+#include "base/utf8.h"
 
 enum { LATIN = 0xc0, COMBINING = 0x300, COMBINING_END = 0x370, LATIN_ADDITIONAL = 0x1e00 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_PERSON_NAME_H
 #define DLAB_PERSON_NAME_H
 
-#include "base.h"
+#include "base/base.h"
 
 /* Ignores case, punctuation, word order and the accents of Latin letters, so "Last, First" equals "first_last".
  * macOS stores an accent in a file name as a separate character. An empty name equals none. Both are UTF-8. */

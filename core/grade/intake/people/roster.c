@@ -2,13 +2,13 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
-#include "csv.h"
-#include "files.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "grade/intake/csv.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/records.h"
 #include "identity.h"
-#include "moodle_worksheet.h"
 #include "person_name.h"
-#include "records.h"
 
 enum { ROSTER_BYTES = 16 << 20 };
 #define DIGITS "0123456789"

@@ -2,7 +2,7 @@
 #ifndef DLAB_ROSTER_H
 #define DLAB_ROSTER_H
 
-#include "submission.h"
+#include "grade/intake/submission.h"
 
 /* Followed by a roster_score's name: the field with that cell. */
 #define ROSTER_SCORE "score "

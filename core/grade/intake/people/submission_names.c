@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
+#include "grade/intake/records.h"
 #include "identity.h"
-#include "records.h"
 
 enum { ID_BYTES_MAX = 40 };
 

@@ -1,10 +1,10 @@
 #include "export_check.h"
 
-#include "grade_runs.h"
-#include "identity.h"
-#include "records.h"
-#include "semester_attempts.h"
-#include "semester_names.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/score/grade_runs.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_names.h"
 
 int confirmations_load(struct confirmations *c, struct err *e)
 {

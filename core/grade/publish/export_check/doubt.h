@@ -2,7 +2,7 @@
 #ifndef DLAB_DOUBT_H
 #define DLAB_DOUBT_H
 
-#include "json.h"
+#include "base/json.h"
 
 /* About one student. The term owns the members. */
 struct doubt {

@@ -2,15 +2,15 @@
 
 #include <stdlib.h>
 
-#include "adjustments.h"
-#include "decisions.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/publish/pending_entries.h"
+#include "grade/publish/score_tables.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/decisions.h"
+#include "grade/score/grade_runs.h"
+#include "grade/score/semester_attempts.h"
 #include "export_rules.h"
-#include "grade_runs.h"
-#include "identity.h"
-#include "pending_entries.h"
-#include "records.h"
-#include "score_tables.h"
-#include "semester_attempts.h"
 #include "student_doubts.h"
 
 #define HELD_BACK "Held back"

@@ -8,7 +8,7 @@
 #ifndef DLAB_EXPORT_CHECK_H
 #define DLAB_EXPORT_CHECK_H
 
-#include "class_results.h"
+#include "grade/publish/class_results.h"
 #include "doubt.h"
 
 /* --- confirmations.c: the instructor's decisions to export scores that were held back, given with --confirm or --yes.

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "records.h"
-#include "score_changes.h"
-#include "score_tables.h"
-#include "wall_clock.h"
+#include "base/wall_clock.h"
+#include "grade/intake/records.h"
+#include "grade/publish/score_changes.h"
+#include "grade/publish/score_tables.h"
 
 /* A local fact: {hash of a student: {labs: {score: when it was last exported}}}. */
 #define FACT_EXPORTED "exported"

@@ -2,10 +2,10 @@
 
 #include <assert.h>
 
-#include "compare.h"
+#include "base/compare.h"
+#include "grade/intake/records.h"
+#include "grade/publish/score_tables.h"
 #include "export_rules.h"
-#include "records.h"
-#include "score_tables.h"
 
 static_assert(SEMESTER_LABS_MAX <= 64, "a set of labs must fit 64 bits");
 

@@ -2,13 +2,13 @@
 
 #include <math.h>
 
-#include "adjustments.h"
-#include "lateness.h"
-#include "records.h"
-#include "semester_attempts.h"
-#include "semester_names.h"
-#include "semester_scores.h"
-#include "timestamp.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/lateness.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_names.h"
+#include "grade/score/semester_scores.h"
 
 #define READ_AGAIN "Check the address and the token's permissions, and run the same command again."
 #define INDIVIDUALLY "\"Assign grades to each student individually\" in Canvas"

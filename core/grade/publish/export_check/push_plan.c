@@ -2,16 +2,16 @@
 
 #include <stdlib.h>
 
-#include "adjustments.h"
-#include "canvas.h"
-#include "class_results.h"
+#include "grade/canvas/canvas.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
+#include "grade/publish/class_results.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/lateness.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_scores.h"
 #include "export_rules.h"
-#include "identity.h"
-#include "lateness.h"
-#include "records.h"
-#include "roster.h"
-#include "semester_attempts.h"
-#include "semester_scores.h"
 
 static struct arena *arena_of(struct push_plan *p)
 {

@@ -6,8 +6,8 @@
 #ifndef DLAB_PUSH_PLAN_H
 #define DLAB_PUSH_PLAN_H
 
-#include "canvas.h"
-#include "class_results.h"
+#include "grade/canvas/canvas.h"
+#include "grade/publish/class_results.h"
 
 /* One student in Canvas. */
 struct push_target {

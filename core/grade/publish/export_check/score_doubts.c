@@ -3,19 +3,19 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "adjustments.h"
-#include "csv.h"
-#include "identity.h"
-#include "lateness.h"
-#include "moodle_worksheet.h"
-#include "records.h"
-#include "roster.h"
-#include "score_tables.h"
-#include "semester_attempts.h"
-#include "semester_names.h"
-#include "semester_scores.h"
-#include "semester_teams.h"
-#include "timestamp.h"
+#include "grade/intake/csv.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
+#include "grade/intake/timestamp.h"
+#include "grade/publish/score_tables.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/lateness.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_names.h"
+#include "grade/score/semester_scores.h"
+#include "grade/score/semester_teams.h"
 
 #define format(c, ...) arena_printf(&(c)->term->arena, __VA_ARGS__)
 

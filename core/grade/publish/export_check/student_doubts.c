@@ -1,12 +1,12 @@
 #include "student_doubts.h"
 
-#include "adjustments.h"
-#include "decisions.h"
-#include "grade_runs.h"
-#include "records.h"
-#include "semester_attempts.h"
-#include "semester_scores.h"
-#include "semester_teams.h"
+#include "grade/intake/records.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/decisions.h"
+#include "grade/score/grade_runs.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_scores.h"
+#include "grade/score/semester_teams.h"
 
 #define UNKNOWN_BUILD "an earlier release, which did not record its build"
 

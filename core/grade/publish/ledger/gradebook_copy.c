@@ -6,8 +6,8 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 
-#include "assignments.h"
-#include "files.h"
+#include "base/files.h"
+#include "grade/score/assignments.h"
 
 enum { CHUNK_BYTES = 1 << 30 };
 

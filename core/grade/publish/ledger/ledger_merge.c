@@ -2,14 +2,14 @@
 
 #include <stdlib.h>
 
-#include "decisions.h"
-#include "files.h"
-#include "grade_runs.h"
-#include "identity.h"
+#include "base/files.h"
+#include "grade/intake/output_folder.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/publish/score_changes.h"
+#include "grade/score/decisions.h"
+#include "grade/score/grade_runs.h"
 #include "ledger_replay.h"
-#include "output_folder.h"
-#include "records.h"
-#include "score_changes.h"
 #include "student_data.h"
 
 /* --- importing --- */

@@ -5,8 +5,8 @@
 #ifndef DLAB_LEDGER_MERGE_H
 #define DLAB_LEDGER_MERGE_H
 
-#include "grader.h"
-#include "semester.h"
+#include "grade/score/grader.h"
+#include "grade/score/semester.h"
 
 /* Copies the folders' runs, which do not count yet. Returns an owned array of {"folder": NAME, "runs": their ids as
  * keys}, beginning with this gradebook as it was; NULL and an error. */

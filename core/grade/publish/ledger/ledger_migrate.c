@@ -1,14 +1,14 @@
 
 #include <stdlib.h>
 
-#include "csv.h"
-#include "files.h"
-#include "grade_runs.h"
-#include "identity.h"
-#include "lateness.h"
+#include "base/files.h"
+#include "grade/intake/csv.h"
+#include "grade/intake/moodle_worksheet.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/score/grade_runs.h"
+#include "grade/score/lateness.h"
 #include "ledger_replay.h"
-#include "moodle_worksheet.h"
-#include "records.h"
 
 enum { TABLE_BYTES = 64 << 20 };
 

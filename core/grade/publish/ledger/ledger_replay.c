@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "grade_runs.h"
-#include "identity.h"
-#include "records.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/score/grade_runs.h"
 
 /* What a name in the course or a times file first meant stays, because the course is not part of the record. */
 static const char RESET[] =

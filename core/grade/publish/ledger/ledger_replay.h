@@ -5,7 +5,7 @@
 #ifndef DLAB_LEDGER_REPLAY_H
 #define DLAB_LEDGER_REPLAY_H
 
-#include "semester_update.h"
+#include "grade/score/semester_update.h"
 
 /* Adds what a run has read to its inputs. */
 void ledger_replay_record(json_t *inputs, const struct semester_inputs *, json_t *labs);

@@ -3,10 +3,10 @@
 #include <limits.h>
 #include <unistd.h>
 
-#include "files.h"
-#include "forms.h"
-#include "identity.h"
-#include "workspace.h"
+#include "base/files.h"
+#include "base/workspace.h"
+#include "grade/intake/people/identity.h"
+#include "grade/publish/forms.h"
 
 /* --- together --- */
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_STUDENT_DATA_H
 #define DLAB_STUDENT_DATA_H
 
-#include "semester.h"
+#include "grade/score/semester.h"
 
 /* --- student_history.c: all that the ledger has about one student: attempts, gradings, adjustments and changes --- */
 /* The history of the student or team that `name` means (semester_names.h), as an array of lines that the term owns.

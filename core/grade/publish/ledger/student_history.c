@@ -1,16 +1,16 @@
 #include "student_data.h"
 
-#include "absences.h"
-#include "adjustments.h"
-#include "assignments.h"
-#include "class_results.h"
-#include "identity.h"
-#include "lateness.h"
-#include "records.h"
-#include "score_changes.h"
-#include "semester_attempts.h"
-#include "semester_names.h"
-#include "semester_scores.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/publish/class_results.h"
+#include "grade/publish/score_changes.h"
+#include "grade/score/absences.h"
+#include "grade/score/adjustments.h"
+#include "grade/score/assignments.h"
+#include "grade/score/lateness.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_names.h"
+#include "grade/score/semester_scores.h"
 
 #define add_line warning_add
 

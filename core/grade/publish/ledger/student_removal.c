@@ -3,18 +3,18 @@
 #include <fnmatch.h>
 #include <stdio.h>
 
-#include "assignments.h"
-#include "class_results.h"
-#include "files.h"
-#include "grade_runs.h"
-#include "grader.h"
-#include "identity.h"
-#include "output_folder.h"
-#include "records.h"
-#include "semester_attempts.h"
-#include "semester_names.h"
-#include "semester_teams.h"
-#include "semester_update.h"
+#include "base/files.h"
+#include "grade/intake/output_folder.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/records.h"
+#include "grade/publish/class_results.h"
+#include "grade/score/assignments.h"
+#include "grade/score/grade_runs.h"
+#include "grade/score/grader.h"
+#include "grade/score/semester_attempts.h"
+#include "grade/score/semester_names.h"
+#include "grade/score/semester_teams.h"
+#include "grade/score/semester_update.h"
 
 #define PEOPLE_LISTED \
 	"json_array_length(original, '$.identity.people') + coalesce(json_array_length(original, '$.people'), 0)"

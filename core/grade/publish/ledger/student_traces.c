@@ -2,11 +2,11 @@
 
 #include <ctype.h>
 
-#include "encoding.h"
-#include "files.h"
-#include "identity.h"
-#include "person_name.h"
-#include "records.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "grade/intake/people/identity.h"
+#include "grade/intake/people/person_name.h"
+#include "grade/intake/records.h"
 
 enum { REDACTED_MIN = 3, DISTINCT_MIN = 6, NAME_WORDS_MAX = 8, FILE_BYTES = 1 << 30 };
 

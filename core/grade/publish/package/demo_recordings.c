@@ -3,14 +3,14 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "file_list.h"
-#include "files.h"
-#include "lesson_files.h"
-#include "markdown_source.h"
-#include "registry.h"
-#include "scenario_files.h"
-#include "subprocess.h"
-#include "workspace.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/markdown_source.h"
+#include "base/subprocess.h"
+#include "base/workspace.h"
+#include "judge/lab/registry.h"
+#include "judge/play/live/scenario_files.h"
+#include "scenario/lesson_files.h"
 
 enum { LESSON_BYTES_MAX = 1 << 22 };
 

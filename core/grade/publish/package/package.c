@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "file_list.h"
-#include "files.h"
-#include "workspace.h"
+#include "base/file_list.h"
+#include "base/files.h"
+#include "base/workspace.h"
 
 enum { TEMPLATE_MAX = 1 << 16 };
 

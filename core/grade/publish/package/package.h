@@ -2,8 +2,8 @@
 #ifndef DLAB_PACKAGE_H
 #define DLAB_PACKAGE_H
 
-#include "archive_writer.h"
-#include "course.h"
+#include "course/course.h"
+#include "grade/publish/archive_writer.h"
 
 #define PACKAGE_KINDS "gradescope actions"
 

@@ -6,7 +6,7 @@
 #include <sys/random.h>
 #include <sys/stat.h>
 
-#include "files.h"
+#include "base/files.h"
 
 #define SECRET_FILE ".autograder-secret"
 

@@ -1,9 +1,9 @@
 
 #include <stdlib.h>
 
-#include "file_list.h"
+#include "base/file_list.h"
+#include "base/workspace.h"
 #include "package.h"
-#include "workspace.h"
 
 #define SHARE STUDENT_PACKAGE "/share/dlab"
 #define AGENT "agent-image.tar"

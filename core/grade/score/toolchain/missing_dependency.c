@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 enum { STARTER_GO_VERSION = 19 }; /* the oldest that a starter's go.mod names */
 

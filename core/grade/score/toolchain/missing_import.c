@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-#include "compare.h"
+#include "base/compare.h"
 
 /* --- the SDK --- */
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_TOOLCHAIN_H
 #define DLAB_TOOLCHAIN_H
 
-#include "grader.h"
-#include "workspace.h"
+#include "base/workspace.h"
+#include "grade/score/grader.h"
 
 /* --- toolchain_probe.c: builds and runs a small program of dlab's own in a submission's language, isolated in the same
  * way. If that fails, the machine is at fault, and the submission must not get 0 points --- */

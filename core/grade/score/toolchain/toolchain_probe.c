@@ -5,12 +5,12 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "box_toolchains.h"
-#include "files.h"
-#include "go_version.h"
-#include "lab_tests.h"
-#include "records.h"
-#include "stranger.h"
+#include "base/files.h"
+#include "base/go_version.h"
+#include "grade/intake/records.h"
+#include "grade/score/lab_tests.h"
+#include "process/stranger.h"
+#include "sandbox/box_toolchains.h"
 
 #define PYTHON_SOURCE "import json, random, threading\n"
 

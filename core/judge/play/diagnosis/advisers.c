@@ -1,11 +1,11 @@
 /* advisers.c - the table of the advisers that read a failed run (slips.h). advice.c ranks their candidates. */
-#include "byzantine.h"
+#include "fabric/server_node.h"
+#include "judge/play/kit.h"
+#include "judge/search/byzantine.h"
+#include "verdict/explanation.h"
+#include "verdict/stall.h"
 #include "diagnosis.h"
-#include "explanation.h"
-#include "kit.h"
-#include "server_node.h"
 #include "slips.h"
-#include "stall.h"
 
 enum { LONG_WAIT_MS = 1000 };
 

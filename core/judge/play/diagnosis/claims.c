@@ -1,8 +1,8 @@
-#include "claims.h"
+#include "judge/lab/claims.h"
 
-#include "field.h"
-#include "kit.h"
-#include "play.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "trace/field.h"
 #include "suspects.h"
 
 const char *subject_name(struct play *p, struct slice value)

@@ -3,13 +3,13 @@
 #include <ctype.h>
 #include <signal.h>
 
-#include "calls.h"
-#include "compare.h"
+#include "base/compare.h"
+#include "fabric/server_node.h"
+#include "judge/lab/calls.h"
+#include "judge/play/faults/stored_data.h"
+#include "judge/play/kit.h"
 #include "hint_conditions.h"
-#include "kit.h"
-#include "server_node.h"
 #include "slips.h"
-#include "stored_data.h"
 
 /* --- messages that were never delivered --- */
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_DIAGNOSIS_H
 #define DLAB_DIAGNOSIS_H
 
-#include "advice.h"
-#include "play.h"
+#include "judge/play/play.h"
+#include "verdict/advice.h"
 
 /* Of send_limit.c. Its failure is one of cost, although no budget of the lab is broken. */
 #define RULE_NO_FLOOD "nodes do not flood the network"

@@ -3,10 +3,10 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "compare.h"
-#include "kit.h"
-#include "past.h"
-#include "play.h"
+#include "base/compare.h"
+#include "judge/play/kit.h"
+#include "judge/play/past.h"
+#include "judge/play/play.h"
 #include "suspects.h"
 
 enum { OPEN = '\001', CLOSE = '\002', CITE = '\003' };

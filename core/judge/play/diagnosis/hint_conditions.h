@@ -15,8 +15,8 @@
 #ifndef DLAB_HINT_CONDITIONS_H
 #define DLAB_HINT_CONDITIONS_H
 
-#include "advice.h"
-#include "lab.h"
+#include "judge/lab/lab.h"
+#include "verdict/advice.h"
 
 /* play_quote never passes on a control character, so a node's output cannot open or close a condition. */
 #define HINT_IF(sign, text) "\001" sign text "\002"

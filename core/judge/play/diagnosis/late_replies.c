@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "byzantine_mark.h"
-#include "claims.h"
-#include "finding_kind.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/finding_kind.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "trace/byzantine_mark.h"
 #include "hint_conditions.h"
-#include "kit.h"
-#include "query.h"
 
 /* --- in a verdict --- */
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_LATE_REPLIES_H
 #define DLAB_LATE_REPLIES_H
 
-#include "play.h"
+#include "judge/play/play.h"
 
 #define ALREADY_ANSWERED "already had a reply" /* only a warning about second replies says this */
 

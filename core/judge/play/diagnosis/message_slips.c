@@ -3,11 +3,11 @@
 
 #include <ctype.h>
 
-#include "body_text.h"
-#include "compare.h"
-#include "field.h"
-#include "kit.h"
-#include "proto.h"
+#include "base/compare.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
+#include "trace/proto.h"
+#include "verdict/body_text.h"
 
 enum {
 	SEARCHES_MAX = 16,    /* each may read the whole trace */

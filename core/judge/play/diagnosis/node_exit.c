@@ -2,11 +2,11 @@
 
 #include <signal.h>
 
-#include "claims.h"
-#include "kit.h"
-#include "sdk_version.h"
-#include "shorten.h"
-#include "stack_trace.h"
+#include "base/sdk_version.h"
+#include "base/shorten.h"
+#include "judge/lab/claims.h"
+#include "judge/play/kit.h"
+#include "verdict/stack_trace.h"
 
 enum { EXCEPTION_COLUMNS = 260, LOG_LINES = 20, LOG_COLUMNS = 200 };
 

@@ -1,7 +1,7 @@
 #include "op_claims.h"
 
-#include "body_text.h"
-#include "field.h"
+#include "trace/field.h"
+#include "verdict/body_text.h"
 #include "late_replies.h"
 
 enum { VALUE_MAX = 20 }; /* bytes of a value that fit into a claim */

@@ -4,7 +4,7 @@
 #ifndef DLAB_OP_CLAIMS_H
 #define DLAB_OP_CLAIMS_H
 
-#include "claims.h"
+#include "judge/lab/claims.h"
 
 const char *say_number(struct play *, int64_t);
 

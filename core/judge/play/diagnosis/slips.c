@@ -1,11 +1,11 @@
 #include "slips.h"
 
-#include "body_text.h"
-#include "compare.h"
-#include "field.h"
-#include "kit.h"
-#include "log_text.h"
-#include "sleep_watch.h"
+#include "base/compare.h"
+#include "fabric/sleep_watch.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
+#include "verdict/body_text.h"
+#include "verdict/log_text.h"
 
 enum { SHORT_WAIT_MS = 5, UNHANDLED_MAX = 64 };
 

@@ -6,8 +6,8 @@
 #ifndef DLAB_SLIPS_H
 #define DLAB_SLIPS_H
 
-#include "advice.h"
-#include "play.h"
+#include "judge/play/play.h"
+#include "verdict/advice.h"
 
 /* Offers each adviser's candidate to the result (advice.h). */
 void advisers_run(struct play *);

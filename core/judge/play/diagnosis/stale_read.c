@@ -1,8 +1,8 @@
 /* stale_read.c - a wrong reply that was computed from an old value, which seq-kv is allowed to return. */
 #include "slips.h"
 
-#include "field.h"
-#include "kit.h"
+#include "judge/play/kit.h"
+#include "trace/field.h"
 
 enum { READS_MAX = 64, KEY_DOES_NOT_EXIST = 20 };
 

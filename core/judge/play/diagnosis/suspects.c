@@ -1,10 +1,10 @@
 #include "suspects.h"
 
-#include "calls.h"
-#include "event_types.h"
-#include "kit.h"
-#include "past.h"
-#include "play.h"
+#include "judge/lab/calls.h"
+#include "judge/play/kit.h"
+#include "judge/play/past.h"
+#include "judge/play/play.h"
+#include "trace/event_types.h"
 
 enum { SLOW_MS = 50 }; /* far beyond the latency of a network without faults */
 

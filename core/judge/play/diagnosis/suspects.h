@@ -4,7 +4,7 @@
 #ifndef DLAB_SUSPECTS_H
 #define DLAB_SUSPECTS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 #define ANY_LANE (~(lane_set)0)
 

@@ -1,5 +1,5 @@
 /* timer_slips.c - the rows of slips.c that are about timers. */
-#include "kit.h"
+#include "judge/play/kit.h"
 #include "slips.h"
 
 enum {

@@ -1,6 +1,6 @@
 #include "diagnosis.h"
 
-#include "kit.h"
+#include "judge/play/kit.h"
 
 enum { ARRIVALS_MIN = 20 }; /* a few requests may all have come at a bad moment */
 

@@ -1,12 +1,12 @@
 /* words.c - sentences about events and operations, and findings that are made of them. */
-#include "claims.h"
-#include "field.h"
-#include "kit.h"
+#include "judge/lab/claims.h"
+#include "judge/play/kit.h"
+#include "judge/play/scene.h"
+#include "trace/field.h"
+#include "trace/op_facts.h"
+#include "vtime/time_units.h"
 #include "late_replies.h"
-#include "op_facts.h"
-#include "scene.h"
 #include "suspects.h"
-#include "time_units.h"
 
 enum { JUST_MS = 100 };
 

@@ -1,7 +1,7 @@
 #include "slips.h"
 
-#include "kit.h"
-#include "listening_ports.h"
+#include "judge/play/kit.h"
+#include "process/listening_ports.h"
 
 #define USE_DLAB_LISTEN "listen on the address in the environment variable DLAB_LISTEN (host:port)"
 

@@ -1,7 +1,7 @@
 #include "crash_point.h"
 
-#include "phase.h"
-#include "play.h"
+#include "judge/lab/phase.h"
+#include "judge/play/play.h"
 
 enum { SYNC_NS = 500000, EVEN_POINTS = 32, DOUBLINGS_MAX = 16 };
 

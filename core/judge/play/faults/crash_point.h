@@ -7,7 +7,7 @@
 #ifndef DLAB_CRASH_POINT_H
 #define DLAB_CRASH_POINT_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Lets the request, which was just sent, run to a crash point (from 1). False if its reply comes first; time then stops
  * less than one sync after the reply. Beyond point 32 the distances double, so a slow node needs few more points. */

@@ -1,8 +1,8 @@
 #include "explored_run.h"
 
-#include "phase.h"
-#include "play.h"
-#include "schedule_run.h"
+#include "judge/lab/phase.h"
+#include "judge/play/play.h"
+#include "judge/search/schedule_run.h"
 #include "swarm.h"
 
 /* Shorter than a fault, so that a client gives up and sends its next request while the fault lasts. */

@@ -3,7 +3,7 @@
 #ifndef DLAB_EXPLORED_RUN_H
 #define DLAB_EXPLORED_RUN_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Takes the place of swarm_draw. The schedule must be valid (fault_schedule_parse). */
 void explored_run_configure(struct play *);

@@ -2,9 +2,9 @@
 
 #include <ctype.h>
 
-#include "run_command.h"
-#include "scenario_syntax.h"
-#include "slice_split.h"
+#include "base/slice_split.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_syntax.h"
 #include "storm.h"
 
 enum { COUNT_MAX = 1000000 };

@@ -4,7 +4,7 @@
 #ifndef DLAB_FAULT_CLAUSE_H
 #define DLAB_FAULT_CLAUSE_H
 
-#include "fault_command.h"
+#include "scenario/fault_command.h"
 
 enum clause_trigger { BY_CLOCK, BY_STEP, BY_COUNT };
 

@@ -1,6 +1,6 @@
 #include "follow_up.h"
 
-#include "play.h"
+#include "judge/play/play.h"
 #include "storm_clock.h"
 #include "swarm.h"
 

@@ -8,7 +8,7 @@
 #ifndef DLAB_FOLLOW_UP_H
 #define DLAB_FOLLOW_UP_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* For a storm of `ms`. Only the nodes in `may_crash` are killed, and only those in `may_pause` are paused. */
 void follow_up_begin(struct play *, int64_t ms, lane_set may_crash, lane_set may_pause);

@@ -1,8 +1,8 @@
 #include "machine_faults.h"
 
-#include "kit.h"
-#include "phase.h"
-#include "play.h"
+#include "judge/lab/phase.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
 
 enum {
 	PURPOSE_CLOCKS = 60, PURPOSE_FLIPS = 61,

@@ -2,7 +2,7 @@
 #ifndef DLAB_MACHINE_FAULTS_H
 #define DLAB_MACHINE_FAULTS_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* True if the test sets `disk`, or its schedule or script names a disk fault. */
 bool test_needs_disks(const struct test *);

@@ -1,15 +1,15 @@
 /* nemesis.c - the verbs of a judge that hurt: faults by hand, named partitions, and seeded schedules. */
 #include <stdlib.h>
 
-#include "claims.h"
+#include "fabric/fault_support.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/phase.h"
+#include "judge/play/diagnosis/slips.h"
+#include "judge/play/machine_trouble.h"
+#include "judge/play/missing_node.h"
+#include "judge/play/play.h"
 #include "crash_point.h"
-#include "fault_support.h"
 #include "machine_faults.h"
-#include "machine_trouble.h"
-#include "missing_node.h"
-#include "phase.h"
-#include "play.h"
-#include "slips.h"
 #include "storm.h"
 #include "storm_clock.h"
 

@@ -1,6 +1,6 @@
 #include "play_roles.h"
 
-#include "play.h"
+#include "judge/play/play.h"
 
 static const struct event *event_at(void *trace, uint64_t seq)
 {

@@ -2,8 +2,8 @@
 #ifndef DLAB_PLAY_ROLES_H
 #define DLAB_PLAY_ROLES_H
 
-#include "lab.h"
-#include "roles.h"
+#include "judge/lab/lab.h"
+#include "scenario/roles.h"
 
 /* `*now` caches what was read of the trace; it starts as NULL, and lives in the run's arena. `names` are the lanes in
  * which the fault is written. */

@@ -1,13 +1,13 @@
 #include "scenario_faults.h"
 
-#include "canon.h"
+#include "judge/lab/scenario_limits.h"
+#include "judge/play/play.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_variables.h"
+#include "trace/canon.h"
+#include "trace/lab_terms.h"
 #include "crash_point.h"
-#include "lab_terms.h"
-#include "play.h"
 #include "play_roles.h"
-#include "run_command.h"
-#include "scenario_limits.h"
-#include "scenario_variables.h"
 
 enum { POLL_MS = 5 };
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_SCENARIO_FAULTS_H
 #define DLAB_SCENARIO_FAULTS_H
 
-#include "lab.h"
-#include "scenario.h"
+#include "judge/lab/lab.h"
+#include "scenario/scenario.h"
 
 /* Returns immediately. After `duration_ms`, the network is healed and every node is restarted or resumed. The scenario
  * has passed scenario_limits_check, and is borrowed until the run ends. */

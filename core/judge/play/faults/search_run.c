@@ -1,8 +1,8 @@
 /* search_run.c - runs the strategies of core/judge/search beside a storm. */
-#include "play.h"
+#include "judge/play/play.h"
+#include "judge/search/strategy.h"
 #include "storm.h"
 #include "storm_clock.h"
-#include "strategy.h"
 #include "swarm.h"
 
 struct running_strategy {

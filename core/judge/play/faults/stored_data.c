@@ -7,12 +7,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "explanation.h"
-#include "hint_conditions.h"
-#include "phase.h"
-#include "play.h"
+#include "judge/lab/phase.h"
+#include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/play.h"
+#include "process/writes.h"
+#include "verdict/explanation.h"
 #include "weather.h"
-#include "writes.h"
 
 enum { FILE_BYTES_MAX = 32 << 20, DEPTH_MAX = 8 };
 

@@ -5,8 +5,8 @@
 #ifndef DLAB_STORED_DATA_H
 #define DLAB_STORED_DATA_H
 
-#include "event_types.h"
-#include "lab.h"
+#include "judge/lab/lab.h"
+#include "trace/event_types.h"
 
 /* Overwrites each occurrence of `old` in the node's files with `replacement`, which has the same length. Links are not
  * followed. The node must be down or, on sim, between two steps. Returns the number of occurrences, or -1 if the folder

@@ -1,11 +1,11 @@
 #include "storm.h"
 
-#include "canon.h"
+#include "fabric/server_node.h"
+#include "judge/lab/phase.h"
+#include "judge/play/play.h"
+#include "trace/canon.h"
+#include "trace/lab_terms.h"
 #include "follow_up.h"
-#include "lab_terms.h"
-#include "phase.h"
-#include "play.h"
-#include "server_node.h"
 #include "storm_clock.h"
 #include "swarm.h"
 

@@ -19,7 +19,7 @@
 #ifndef DLAB_STORM_H
 #define DLAB_STORM_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 enum storm_kind { STORM, SQUALL, GALE, STORM_KINDS };
 

@@ -1,7 +1,7 @@
 #include "storm_clock.h"
 
-#include "log_text.h"
-#include "play.h"
+#include "judge/play/play.h"
+#include "verdict/log_text.h"
 
 enum {
 	BUSY_MS = 300,        /* the clients keep their rate for this long into the outage */

@@ -8,7 +8,7 @@
 #ifndef DLAB_STORM_CLOCK_H
 #define DLAB_STORM_CLOCK_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 typedef void (*storm_action)(struct play *, void *arg);
 

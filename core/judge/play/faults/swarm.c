@@ -2,10 +2,10 @@
 
 #include <math.h>
 
-#include "byzantine.h"
-#include "phase.h"
-#include "play.h"
-#include "scenario_test.h"
+#include "judge/lab/phase.h"
+#include "judge/play/play.h"
+#include "judge/play/scenario_test.h"
+#include "judge/search/byzantine.h"
 #include "storm_clock.h"
 
 enum {

@@ -9,7 +9,7 @@
 #ifndef DLAB_SWARM_H
 #define DLAB_SWARM_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Picks one of n operations by weight, with one draw from `rng`. A swarm seed turns some of them off. */
 int swarm_operation(struct play *, struct rng *, const unsigned *weights, int n);

@@ -1,9 +1,9 @@
 #include "unchecked_recovery.h"
 
-#include "kit.h"
-#include "play.h"
-#include "registry.h"
-#include "warning.h"
+#include "judge/lab/registry.h"
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "judge/play/warning.h"
 #include "weather.h"
 
 static bool is_link_repair(const struct play *p, const struct event *e)

@@ -2,7 +2,7 @@
 #ifndef DLAB_UNCHECKED_RECOVERY_H
 #define DLAB_UNCHECKED_RECOVERY_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Warns if no request was answered after the schedule's last repair. The workload ended at place `workload_end` of the
  * trace; the repairs after that are the quiet phase's. */

@@ -1,11 +1,11 @@
 /* weather.c - reads the clauses of a schedule, and strikes when their time has come. */
 #include "weather.h"
 
+#include "judge/play/kit.h"
+#include "judge/play/play.h"
+#include "judge/play/scene.h"
 #include "fault_clause.h"
-#include "kit.h"
-#include "play.h"
 #include "play_roles.h"
-#include "scene.h"
 #include "stored_data.h"
 #include "storm.h"
 

@@ -25,7 +25,7 @@
 #ifndef DLAB_WEATHER_H
 #define DLAB_WEATHER_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* The text is borrowed until the run's end. One weather at a time. */
 void weather_begin(struct play *, const char *text);

@@ -1,13 +1,13 @@
 #include "monitor_state.h"
 
-#include "kit.h"
-#include "machine_trouble.h"
+#include "fabric/server_node.h"
+#include "judge/lab/no_verdict.h"
+#include "judge/play/kit.h"
+#include "judge/play/machine_trouble.h"
+#include "judge/play/scene.h"
+#include "trace/node_steps.h"
+#include "trace/work_meter.h"
 #include "model_bounds.h"
-#include "no_verdict.h"
-#include "node_steps.h"
-#include "scene.h"
-#include "server_node.h"
-#include "work_meter.h"
 
 enum { NEGLIGIBLE_DELAY_MS = 10 };
 

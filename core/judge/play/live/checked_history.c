@@ -2,13 +2,13 @@
 
 #include <stdlib.h>
 
-#include "calls.h"
-#include "field.h"
-#include "kit.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "judge/play/voices.h"
+#include "scenario/run_command.h"
+#include "trace/field.h"
 #include "number_doubt.h"
-#include "query.h"
-#include "run_command.h"
-#include "voices.h"
 
 /* Its client has given up, but the user still sees a reply that arrives later. */
 struct overdue_request {

@@ -1,6 +1,6 @@
 #include "live_load.h"
 
-#include "field.h"
+#include "trace/field.h"
 #include "live_command.h"
 #include "live_workloads.h"
 #include "request_examples.h"

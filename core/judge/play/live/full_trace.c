@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "field.h"
+#include "trace/field.h"
 
 enum { GARBAGE_BYTES = 256 << 10 };
 

@@ -6,7 +6,7 @@
 #ifndef DLAB_FULL_TRACE_H
 #define DLAB_FULL_TRACE_H
 
-#include "play.h"
+#include "judge/play/play.h"
 
 /* Below the limits that end a run, which leaves room for what is still recorded. */
 enum { SERVED_EVENTS_MAX = 4000000, SERVED_TRACE_MB = 700 };

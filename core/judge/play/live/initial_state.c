@@ -1,10 +1,10 @@
 #include "initial_state.h"
 
-#include "data_folder.h"
-#include "field.h"
-#include "play.h"
-#include "scenario_save.h"
-#include "text_input.h"
+#include "base/text_input.h"
+#include "judge/play/play.h"
+#include "scenario/scenario_save.h"
+#include "services/data_folder.h"
+#include "trace/field.h"
 
 enum { MSG_IDS_PER_RUN = 10000000, JOB_MS_PER_PAGE = 500 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_INITIAL_STATE_H
 #define DLAB_INITIAL_STATE_H
 
-#include "lab.h"
+#include "judge/lab/lab.h"
 
 /* Keys of the run file. */
 #define STORE_DATA "data"   /* with --data: cluster.earlier_runs */

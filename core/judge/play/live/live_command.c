@@ -1,17 +1,17 @@
 #include "live_command.h"
 
-#include "call_origin.h"
-#include "event_types.h"
-#include "fault_support.h"
+#include "base/text.h"
+#include "fabric/fault_support.h"
+#include "fabric/server_node.h"
+#include "scenario/run_command.h"
+#include "scenario/socket_reply.h"
+#include "trace/call_origin.h"
+#include "trace/event_types.h"
+#include "trace/message_fault.h"
 #include "full_trace.h"
 #include "initial_state.h"
 #include "live_lie.h"
-#include "message_fault.h"
-#include "run_command.h"
-#include "server_node.h"
-#include "socket_reply.h"
 #include "test_fork.h"
-#include "text.h"
 
 enum { WHOLE_REPLY_BYTES = 2 * LINE_MAX_BYTES };
 

@@ -2,8 +2,8 @@
 #ifndef DLAB_LIVE_COMMAND_H
 #define DLAB_LIVE_COMMAND_H
 
+#include "trace/moment.h"
 #include "live_load.h"
-#include "moment.h"
 
 enum { LIVE_PENDING_MAX = 180 }; /* the remaining clients are the load's */
 

@@ -1,6 +1,6 @@
 #include "monitor_state.h"
 
-#include "diagnosis.h"
+#include "judge/play/diagnosis/diagnosis.h"
 
 static void set_text(json_t *object, const char *key, const char *text)
 {

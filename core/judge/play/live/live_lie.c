@@ -1,8 +1,8 @@
 #include "live_lie.h"
 
-#include "run_command.h"
-#include "scenario_syntax.h"
-#include "scene.h"
+#include "judge/play/scene.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_syntax.h"
 
 static bool has_one_table(const struct test *t)
 {

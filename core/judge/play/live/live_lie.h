@@ -2,7 +2,7 @@
 #ifndef DLAB_LIVE_LIE_H
 #define DLAB_LIVE_LIE_H
 
-#include "play.h"
+#include "judge/play/play.h"
 
 /* The test with this ID, if it has one table of lies. An empty ID means the lab's first test of equivocation, or else
  * its first with such a table. NULL and an error that lists the tests. The lab may be NULL. */

@@ -1,7 +1,7 @@
 #include "live_load.h"
 
-#include "error_result.h"
-#include "field.h"
+#include "trace/error_result.h"
+#include "trace/field.h"
 #include "live_command.h"
 #include "live_workloads.h"
 #include "monitor.h"

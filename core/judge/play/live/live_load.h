@@ -9,9 +9,9 @@
 #ifndef DLAB_LIVE_LOAD_H
 #define DLAB_LIVE_LOAD_H
 
-#include "call_origin.h"
-#include "play.h"
-#include "run_command.h"
+#include "judge/play/play.h"
+#include "scenario/run_command.h"
+#include "trace/call_origin.h"
 #include "run_state.h"
 
 /* --- load_schedule.c: when the clients of `load N` and `load N/s` begin their operations.

@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
-#include "bounded_call.h"
-#include "compare.h"
-#include "live_check.h"
+#include "base/compare.h"
+#include "judge/check/pair_index.h"
+#include "judge/check/register_scan.h"
+#include "judge/lab/live_check.h"
+#include "process/bounded_call.h"
 #include "monitor.h"
-#include "pair_index.h"
-#include "register_scan.h"
 
 enum {
 	REJUDGED = 200, /* so many judged operations of a key stay, so a short history is never cut */

@@ -6,8 +6,8 @@
 #ifndef DLAB_LIVE_REGISTERS_H
 #define DLAB_LIVE_REGISTERS_H
 
-#include "lab.h"
-#include "order_cause.h"
+#include "judge/check/order_cause.h"
+#include "judge/lab/lab.h"
 
 /* Operations of one key that are not linearizable, for the caller to explain; none if the history passes. They are
  * a part of `all`, which is reordered and changed. */

@@ -1,7 +1,7 @@
 /* live_values.c - typed values and settings, for checkers that were written for a test's numbers (live_check.h). */
 #include <stdlib.h>
 
-#include "live_check.h"
+#include "judge/lab/live_check.h"
 #include "number_doubt.h"
 
 #define FIRST_NAME (INT64_MIN + 2)

@@ -1,7 +1,7 @@
 #include "live_workloads.h"
 
-#include "registry.h"
-#include "run_command.h"
+#include "judge/lab/registry.h"
+#include "scenario/run_command.h"
 
 enum { PART_RATE = 20, PART_CLIENTS = 4 };
 

@@ -2,7 +2,7 @@
 #ifndef DLAB_LIVE_WORKLOADS_H
 #define DLAB_LIVE_WORKLOADS_H
 
-#include "live_setup.h"
+#include "judge/lab/live_setup.h"
 #include "run_state.h"
 
 /* Never NULL, even without a lab. */

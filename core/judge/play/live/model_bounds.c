@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "kit.h"
-#include "scene.h"
+#include "judge/play/kit.h"
+#include "judge/play/scene.h"
 
 /* Labs implement `broken_assumption`, whose only argument is the play. */
 static _Thread_local const struct finding *violation;

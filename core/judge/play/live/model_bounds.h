@@ -5,8 +5,8 @@
 #ifndef DLAB_MODEL_BOUNDS_H
 #define DLAB_MODEL_BOUNDS_H
 
-#include "live_check.h"
-#include "query.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
 
 enum { PPM_PER_PERCENT = 10000 };
 

@@ -2,14 +2,14 @@
 
 #include <stdlib.h>
 
-#include "claims.h"
-#include "diagnosis.h"
-#include "finding_kind.h"
-#include "kit.h"
-#include "live_check.h"
+#include "judge/lab/claims.h"
+#include "judge/lab/finding_kind.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/phase.h"
+#include "judge/play/diagnosis/diagnosis.h"
+#include "judge/play/kit.h"
 #include "monitor_state.h"
 #include "number_doubt.h"
-#include "phase.h"
 
 bool play_is_live(const struct play *p)
 {

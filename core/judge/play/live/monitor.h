@@ -5,7 +5,7 @@
 #ifndef DLAB_MONITOR_H
 #define DLAB_MONITOR_H
 
-#include "play.h"
+#include "judge/play/play.h"
 
 enum monitor_mode {
 	MONITOR_REPORTS, /* to run_spec.on_report */

@@ -2,8 +2,8 @@
 #include <signal.h>
 #include <sys/resource.h>
 
+#include "judge/play/past.h"
 #include "monitor_state.h"
-#include "past.h"
 
 enum {
 	SHORT_HISTORY = 100, /* so many requests are judged after every reply, while the run waits */

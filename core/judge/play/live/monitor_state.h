@@ -2,10 +2,10 @@
 #ifndef DLAB_MONITOR_STATE_H
 #define DLAB_MONITOR_STATE_H
 
-#include "bounded_call.h"
-#include "live_check.h"
+#include "judge/lab/live_check.h"
+#include "judge/lab/scenario_limits.h"
+#include "process/bounded_call.h"
 #include "monitor.h"
-#include "scenario_limits.h"
 
 /* --- assumptions.c: whether a live run has left its lesson's fault model, so that a correct node can break a rule.
  *

@@ -1,9 +1,9 @@
 #include "number_doubt.h"
 
-#include "field.h"
-#include "kit.h"
-#include "query.h"
-#include "run_command.h"
+#include "judge/lab/query.h"
+#include "judge/play/kit.h"
+#include "scenario/run_command.h"
+#include "trace/field.h"
 
 static bool has_inexact_number(struct slice value)
 {

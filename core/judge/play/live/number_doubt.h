@@ -4,7 +4,7 @@
 #ifndef DLAB_NUMBER_DOUBT_H
 #define DLAB_NUMBER_DOUBT_H
 
-#include "live_check.h"
+#include "judge/lab/live_check.h"
 
 #define NUMBER_DOUBT "a request has a number so large that a correct node may round it"
 

@@ -3,15 +3,15 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "call_origin.h"
-#include "call_target.h"
-#include "calls.h"
+#include "base/slice_split.h"
+#include "judge/lab/call_target.h"
+#include "judge/lab/calls.h"
+#include "judge/play/scene.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_variables.h"
+#include "trace/call_origin.h"
 #include "live_workloads.h"
-#include "run_command.h"
 #include "scenario_files.h"
-#include "scenario_variables.h"
-#include "scene.h"
-#include "slice_split.h"
 
 enum { EXAMPLE_BYTES = 160, RECENT_REQUESTS = 500 };
 

@@ -8,7 +8,7 @@
 #ifndef DLAB_REQUEST_EXAMPLES_H
 #define DLAB_REQUEST_EXAMPLES_H
 
-#include "json.h"
+#include "base/json.h"
 #include "run_state.h"
 
 /* An object with a member for each type: {"fields": {NAME: VALUE}, "all": whether clients send it to all nodes,

@@ -1,6 +1,6 @@
 #include "run_state.h"
 
-#include "registry.h"
+#include "judge/lab/registry.h"
 
 const struct lab *run_state_lab(const char *lab, const char *options)
 {

@@ -2,7 +2,7 @@
 #ifndef DLAB_RUN_STATE_H
 #define DLAB_RUN_STATE_H
 
-#include "roles.h"
+#include "scenario/roles.h"
 
 /* Searches go back this many events, so that a command is quick in a long run. */
 enum { RUN_STATE_LOOK_BACK = 20000 };

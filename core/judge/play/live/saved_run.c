@@ -1,14 +1,14 @@
 #include "saved_run.h"
 
-#include "calls.h"
+#include "judge/lab/calls.h"
+#include "judge/lab/phase.h"
+#include "judge/lab/query.h"
+#include "judge/play/warning.h"
+#include "scenario/node_settings.h"
+#include "scenario/run_command.h"
+#include "scenario/scenario_variables.h"
 #include "live_command.h"
 #include "monitor.h"
-#include "node_settings.h"
-#include "phase.h"
-#include "query.h"
-#include "run_command.h"
-#include "scenario_variables.h"
-#include "warning.h"
 
 /* A lie alone does not count, because a test without requests would pass on every node. */
 static bool is_own_step(const struct scenario_action *a)

@@ -4,8 +4,8 @@
 #ifndef DLAB_SAVED_RUN_H
 #define DLAB_SAVED_RUN_H
 
-#include "lab.h"
-#include "scenario.h"
+#include "judge/lab/lab.h"
+#include "scenario/scenario.h"
 
 /* The scenario does without the lab's clients: it says `clients: 0`, or has requests or manual steps of its own. */
 bool scenario_is_saved_run(const struct scenario *);

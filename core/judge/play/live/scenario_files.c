@@ -3,10 +3,10 @@
 #include <glob.h>
 #include <stdlib.h>
 
-#include "encoding.h"
-#include "files.h"
-#include "lesson_files.h"
-#include "registry.h"
+#include "base/encoding.h"
+#include "base/files.h"
+#include "judge/lab/registry.h"
+#include "scenario/lesson_files.h"
 
 struct scenario *scenario_load(const char *path, struct err *e)
 {

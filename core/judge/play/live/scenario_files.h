@@ -3,7 +3,7 @@
 #ifndef DLAB_SCENARIO_FILES_H
 #define DLAB_SCENARIO_FILES_H
 
-#include "scenario.h"
+#include "scenario/scenario.h"
 
 /* Also reads UTF-16 and Windows-1252. The caller owns the result; NULL and an error. */
 struct scenario *scenario_load(const char *path, struct err *);

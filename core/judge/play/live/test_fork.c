@@ -2,8 +2,8 @@
 
 #include <ucontext.h>
 
-#include "claims.h"
-#include "kit.h"
+#include "judge/lab/claims.h"
+#include "judge/play/kit.h"
 #include "monitor.h"
 
 enum { SESSION_STACK_BYTES = 8 << 20 };

@@ -7,7 +7,7 @@
 #ifndef DLAB_TEST_FORK_H
 #define DLAB_TEST_FORK_H
 
-#include "play.h"
+#include "judge/play/play.h"
 
 /* Plays the test, and then the rest of the session. */
 _Noreturn void test_fork_play(struct play *, void (*test_body)(struct play *));
