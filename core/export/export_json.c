@@ -74,7 +74,7 @@ static void add_what(struct export *x, struct buf *b, const struct event *e)
 		add_text(b, "why", slice_of(drop_name(e->why)));
 	if (e->kind == EVENT_BAD)
 		add_text(b, "why", slice_of(bad_name(e->why)));
-	if (e->kind == EVENT_RECV && e->why)
+	if (event_is_duplicate(e))
 		buf_str(b, ",\"copy\":true");
 	if (event_is_lie(e))
 		buf_str(b, ",\"traitor\":true");

@@ -175,7 +175,7 @@ static const char *reason(const struct event *e)
 		return work_kind_name(e->why);
 	return e->kind == EVENT_DROP ? drop_text(e->why) : e->kind == EVENT_BAD ? bad_text(e->why) :
 		event_mark(e) == ALTERED_BY_TABLE ? "altered by the Byzantine replica" :
-		e->kind == EVENT_RECV && e->why ? "duplicate" : event_mark_text(e);
+		event_is_duplicate(e) ? "duplicate" : event_mark_text(e);
 }
 
 static void add_event(struct player *w, const struct event *e, int64_t before_ns)

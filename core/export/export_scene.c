@@ -206,7 +206,7 @@ static void arrow_add(struct reading *r, struct scene_arrow a)
 static void see_end(struct reading *r, const struct event *e, int here)
 {
 	uint64_t at = export_index_get(&r->sent, e->msg, UINT64_MAX);
-	int fate = e->kind == EVENT_DROP ? FATE_LOST : e->why ? FATE_DOUBLED : FATE_DELIVERED;
+	int fate = e->kind == EVENT_DROP ? FATE_LOST : event_is_duplicate(e) ? FATE_DOUBLED : FATE_DELIVERED;
 	if (at == UINT64_MAX && here == SCENE_OUTSIDE)
 		return;
 	struct scene_arrow a = { .from = SCENE_OUTSIDE, .to = here, .src = e->src, .dst = e->dst, .fate = fate };

@@ -62,7 +62,7 @@ static bool is_fault(const struct trace *trace, const struct event *e)
 	if (event_faults(trace_lanes(trace), e, faults) > 0)
 		return !fault_has(faults->kind, FAULT_REPAIR);
 	return e->kind == EVENT_KILL || e->kind == EVENT_PAUSE || event_is_lie(e) ||
-		(e->kind == EVENT_DROP && e->why != DROP_END) || (e->kind == EVENT_RECV && e->why == 1) ||
+		(e->kind == EVENT_DROP && e->why != DROP_END) || event_is_duplicate(e) ||
 		(e->kind == EVENT_NOTE && slice_starts_with(e->text, "Byzantine fault"));
 }
 

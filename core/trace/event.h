@@ -128,6 +128,12 @@ bool event_is_damage(const struct event *);
 /* The lane at which an event happened; LANE_NONE for those of the network or the lab. */
 int event_lane(const struct event *);
 
+/* True for the arrival of the second copy of a duplicated message. */
+static inline bool event_is_duplicate(const struct event *e)
+{
+	return e->kind == EVENT_RECV && e->why;
+}
+
 /* True for QUEUE and COST. They only measure a slow node, so they have no vector clock, and checkers skip them. */
 static inline bool event_is_accounting(const struct event *e)
 {

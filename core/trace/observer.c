@@ -219,7 +219,7 @@ static void draw_arrival(const struct observation *o)
 {
 	bool lost = o->event->kind == EVENT_DROP;
 	struct chart_text label = o->evidence && o->type.n ? picture_call(o->body) : message_label(o);
-	if (lost || o->event->why == 1)
+	if (lost || event_is_duplicate(o->event))
 		label = chart_printf("%s %s", lost ? "dropped:" : "duplicate", label.s);
 	picture_point(o, o->node, o->peer, chart_colour(chart_text_of(o->type).s), label.s)->lost = lost;
 }

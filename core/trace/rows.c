@@ -390,7 +390,7 @@ static size_t add_fate(struct buf *b, const struct rows *r, const struct event *
 	const char *mark = event_mark_text(sent ? sent : e);
 	if (e->kind == EVENT_DROP)
 		buf_printf(b, e->why == DROP_LOSS ? "  %s" : "  lost: %s", drop_text(e->why));
-	else if (e->kind == EVENT_RECV && e->why)
+	else if (event_is_duplicate(e))
 		buf_str(b, "  duplicate");
 	else if (e->kind == EVENT_SEND && r->ended && (e->msg >= r->ended_n || !(r->ended[e->msg / 64] >> (e->msg % 64) & 1)))
 		buf_str(b, "  in flight");

@@ -379,7 +379,7 @@ static void print_message(struct buf *b, const struct trace *t, const struct eve
 		(unsigned long long)e->msg);
 	if (e->kind == EVENT_DROP)
 		buf_printf(b, "(%s) ", drop_name(e->why));
-	if (e->kind == EVENT_RECV && e->why)
+	if (event_is_duplicate(e))
 		buf_str(b, "(second copy) ");
 	if (event_waited_ns(e) >= 0)
 		buf_printf(b, "(waited %lld ns) ", (long long)event_waited_ns(e));

@@ -206,7 +206,7 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 		size_t lines = s->n;
 		struct fault f[2];
 		s->has_lies |= event_is_lie(e) || event_is_by_twin(e);
-		s->has_loss |= (e->kind == EVENT_DROP && e->why == DROP_LOSS) || (e->kind == EVENT_RECV && e->why == 1);
+		s->has_loss |= (e->kind == EVENT_DROP && e->why == DROP_LOSS) || event_is_duplicate(e);
 		if (event_is_scripting(e) || event_is_probe(e))
 			continue;
 		if (e->kind == EVENT_START) {

@@ -127,7 +127,7 @@ static void reply(const struct observation *o)
 /* Messages to oneself, and the network's copies, which may overtake the original. `received` numbers those of adds. */
 static bool is_noise(const struct observation *o)
 {
-	return o->node == o->peer || (o->event->kind == EVENT_RECV && o->event->why == 1 && o->node != 0);
+	return o->node == o->peer || (event_is_duplicate(o->event) && o->node != 0);
 }
 
 const struct lab_picture counter_picture = {

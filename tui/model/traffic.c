@@ -206,7 +206,7 @@ static void apply_arrival(struct cluster_traffic *t, struct node_traffic *sender
 	const struct event *e)
 {
 	struct flight *f = find_flight(t, e->msg);
-	if (f && !(t->manual && e->kind == EVENT_RECV && e->why == 1)) /* a copy: the message itself still waits */
+	if (f && !(t->manual && event_is_duplicate(e))) /* a copy: the message itself still waits */
 		f->ended = true;
 	if (e->kind == EVENT_DROP) {
 		if (sender && e->why != DROP_END)

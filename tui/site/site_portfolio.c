@@ -63,7 +63,7 @@ static void note_faults(void *faults, const struct trace *t, const struct histor
 			seen |= BIT(e->kind == EVENT_KILL ? FAULT_KILL : FAULT_PAUSE);
 		else if (e->kind == EVENT_DROP && (e->why == DROP_LOSS || e->why == DROP_CUT))
 			seen |= e->why == DROP_LOSS ? BIT(FAULT_LOSS) : injected & BIT(FAULT_CUT);
-		else if (e->kind == EVENT_RECV && e->why == 1)
+		else if (event_is_duplicate(e))
 			seen |= BIT(FAULT_DUPLICATE);
 		else if (event_is_lie(e) || event_is_by_twin(e))
 			seen |= BIT(BYZANTINE);

@@ -289,7 +289,7 @@ static void add_json(struct replay *r, const struct event *e)
 		json_key_text(&b, "why", slice_of(drop_name(e->why)));
 	if (e->kind == EVENT_BAD)
 		json_key_text(&b, "why", slice_of(bad_name(e->why)));
-	if (e->kind == EVENT_RECV && e->why)
+	if (event_is_duplicate(e))
 		buf_str(&b, ",\"copy\":true");
 	if (event_mark(e))
 		json_key_text(&b, "byzantine", slice_of(event_mark_text(e)));

@@ -710,7 +710,7 @@ static void count_bite(struct play *p, const struct event *e)
 		p->bites.cut++;
 	if (e->kind == EVENT_DROP && e->why == DROP_LOSS)
 		p->bites.lost++;
-	if (e->kind == EVENT_RECV && e->why == 1)
+	if (event_is_duplicate(e))
 		p->bites.doubled++;
 }
 

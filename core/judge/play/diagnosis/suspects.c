@@ -40,7 +40,7 @@ static bool is_loss(const struct play *p, const struct event *e)
 static bool is_duplicate(const struct play *p, const struct event *e)
 {
 	(void)p;
-	return e->kind == EVENT_RECV && e->why == 1;
+	return event_is_duplicate(e);
 }
 
 static bool is_request(const struct play *p, const struct event *e)
@@ -111,7 +111,7 @@ uint64_t suspect_any_loss(const struct play *p, uint64_t from, uint64_t until)
 static bool arrives_late(const struct play *p, const struct event *e, uint64_t *newest)
 {
 	const struct event *sent = trace_message(p->trace, e->msg);
-	if (e->why == 1 || (sent && e->t_ns - sent->t_ns >= SLOW_MS * NS_PER_MS))
+	if (event_is_duplicate(e) || (sent && e->t_ns - sent->t_ns >= SLOW_MS * NS_PER_MS))
 		return true;
 	if (!lane_is_node(&p->lanes, e->src) || !lane_is_node(&p->lanes, e->dst))
 		return false;

@@ -106,7 +106,7 @@ static bool is_effect_of(struct play *p, const struct event *e, int kind)
 	switch (kind) {
 	case FAULT_CUT: return e->kind == EVENT_DROP && e->why == DROP_CUT;
 	case FAULT_LOSS: return e->kind == EVENT_DROP && e->why == DROP_LOSS;
-	case FAULT_DUPLICATE: return e->kind == EVENT_RECV && e->why == 1;
+	case FAULT_DUPLICATE: return event_is_duplicate(e);
 	case FAULT_PAUSE: return e->kind == EVENT_PAUSE && pause_has_lasted(p, e);
 	case FAULT_POWERLOSS:
 	case FAULT_CORRUPT: return event_is_damage(e) && e->arg == kind;
