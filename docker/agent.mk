@@ -1,11 +1,16 @@
 # --- the agent of the docker fabric: one static program, so that it runs in any image ---
-AGENT_PARTS = arena base byzantine_rules child event event_types fault files folder_tree hoard lanes link listening_ports local_clock node_clock pass proc_tree proto shaping time_units traitor
-AGENT_OBJ = $(patsubst %.c,$(BUILD)/%.o,$(wildcard docker/*.c) $(call in_core,$(AGENT_PARTS),c))
+AGENT_PARTS = base/arena base/base base/files base/folder_tree base/pass docker/byzantine_rules docker/shaping \
+	fabric/link fabric/node_clock fabric/traitor process/child process/hoard process/listening_ports \
+	process/proc_tree trace/event trace/event_types trace/fault trace/lanes trace/proto vtime/local_clock \
+	vtime/time_units
+AGENT_FILES := $(sort $(wildcard docker/*.[ch] $(AGENT_PARTS:%=core/%.[ch])))
+AGENT_OBJ = $(patsubst %.c,$(BUILD)/%.o,$(filter %.c,$(AGENT_FILES)))
+-include $(AGENT_OBJ:.o=.d)
 $(BUILD)/docker/dlab-agent: $(AGENT_OBJ)
-	$(call say,LINK,$@)$(CC) -static-pie -Wl,-z,relro,-z,now $(if $(COVERAGE),$(PROFILE)) -s -o $@ $^ -lm
+	$(call say,LINK,$@)$(CHECKED_CC) -static-pie -Wl,-z,relro,-z,now $(PROFILE) -s -o $@ $^ -lm
 
 # The sources of the agents as a number, which their image has as a label: dlab runs no agents but its own.
-$(BUILD)/agent_id.h: $(sort $(wildcard docker/*.[ch] $(call in_core,$(AGENT_PARTS),[ch]))) core/sdk/c/dlab_hmac.h docker/Dockerfile
+$(BUILD)/agent_id.h: $(AGENT_FILES) core/sdk/c/dlab_hmac.h docker/Dockerfile
 	@mkdir -p $(@D)
 	$(call say,GEN,$@)echo "#define AGENT_ID \"$$(cat $^ | cksum | cut -d ' ' -f 1)\"" > $@
 

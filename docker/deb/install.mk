@@ -23,6 +23,7 @@ $(BUILD)/recordings/%.db: $(BUILD)/dlab $(DEMOS) $(wildcard solutions/demos/*.py
 	$(call say,RECORD,$@)work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && cd "$$work" && \
 	  DLAB_HOME="$(CURDIR)" PYTHONDONTWRITEBYTECODE=1 "$(abspath $<)" demo $* --record "$(abspath $@)" </dev/null
 
+.PHONY: install uninstall
 install: $(BUILD)/dlab $(RECORDINGS) ## install dlab in DESTDIR/PREFIX (default: /usr/local)
 	install -d $(BIN_DIR) $(MAN_DIR) $(BASH_DIR) $(ZSH_DIR) $(SHARE_DIR)/core
 	install -m 755 $(BUILD)/dlab $(BIN_DIR)/dlab
@@ -47,9 +48,9 @@ uninstall: ## remove the installed files
 	rm -rf $(SHARE_DIR) $(LIB_DIR)
 	rm -f $(BIN_DIR)/dlab $(MAN_DIR)/dlab.1 $(BASH_DIR)/dlab $(ZSH_DIR)/_dlab
 
-# Packages and archives optimize every file, and need no debug information. Setting OPT would turn off STEP's link-time
-# optimization. OPTIMIZE=no packages the ordinary build instead, which saves tests a second one.
-FULLY_OPTIMIZED = PER_EVENT=% CFLAGS="$(CFLAGS) -g0"
+# Packages and archives optimize every file, and need no debug information.
+# OPTIMIZE=no packages the ordinary build instead, which saves tests a second one.
+FULLY_OPTIMIZED = OPT=-O2
 MAKE_OPTIMIZED = $(SUBMAKE) -s $(if $(filter no,$(OPTIMIZE)),,BUILD=$(BUILD)-optimized $(FULLY_OPTIMIZED))
 .PHONY: optimized
 optimized:

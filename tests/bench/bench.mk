@@ -2,8 +2,8 @@
 BENCHES = $(addprefix $(BUILD)/tests/bench/,bench_sim bench_store bench_linear bench_screen bench_nodes bench_swim bench_words copy_node \
 	node_echo node_broadcast node_raft node_shard node_swim node_mapreduce)
 
-$(BUILD)/tests/bench/bench_%: $(BUILD)/tests/bench/bench_%.o $(STEP_O) $(BUILD)/libdlab.a
-	$(call say,LINK,$@)$(CC) $(LDFLAGS_ALL) -o $@ $^ $(LIBS)
+$(BUILD)/tests/bench/bench_%: $(BUILD)/tests/bench/bench_%.o $(BUILD)/libdlab.a
+	$(LINK)
 
 $(BUILD)/tests/bench/copy_node: tests/bench/copy_node.c
 	@mkdir -p $(@D)

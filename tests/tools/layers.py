@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Who may include whom, and how long a line may be. Reads core/, labs/, tui/, docker/, solutions/, prints what breaks the rules.
 
-The rooms of core/ stand in the Makefile (ROOMS), in their order: a file includes headers of its own room and of those before it.
+The layers are the tables of folders in core/README.md and tui/README.md: a file includes headers of its own folder and of
+those above it. An include names its header's folder, unless that is the file's own, or the file belongs to a lab.
 """
 import pathlib
 import re
@@ -15,12 +16,15 @@ CODE = {".c", ".h", ".py", ".sh", ".bash", ".go", ".js", ".java", ".rs", ".css"}
 SHORT_LINES = ["core", "labs", "tui", "docker", "tests"]
 
 
-def makefile_list(name, file="Makefile"):
-    return re.search(rf"^{name} = (.*)$", (ROOT / file).read_text(), re.M).group(1).split()
+def folders_in_table(top, heading):
+    section = (ROOT / top / "README.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    return re.findall(r"^\| `([\w/]+?)/?` \|", section, re.M)
 
 
-ROOMS = makefile_list("ROOMS")
-AGENT_MAY = set(makefile_list("AGENT_PARTS", "docker/agent.mk")) | {"lanes"}
+ROOMS = folders_in_table("core", "Layers")
+TUI_LAYERS = folders_in_table("tui", "Layout")
+AGENT_MAY = set(re.search(r"^AGENT_PARTS = ((?:.*\\\n)*.*)", (ROOT / "docker/agent.mk").read_text(), re.M)[1].split())
+KIT_ROOMS = ["base", "trace", "trace/store", *(room for room in ROOMS if room.startswith("judge/"))]
 
 
 def layer_of(room):
@@ -40,22 +44,17 @@ def sources(folder):
     return sorted(ROOT.glob(f"{folder}/**/*.[ch]"))
 
 
-def rooms_of_headers():
-    """Each header's room; and those names that stand in two rooms, where an #include could mean either."""
-    room, twice = {}, []
-    for path in (p for r in ROOMS for p in sorted(ROOT.glob(f"core/{r}/*.h"))):
-        if path.stem in room:
-            twice.append(path)
-        room[path.stem] = str(path.parent.relative_to(ROOT / "core"))
-    return room, twice
+def kit_rooms(name):
+    """Where a lab's bare name may be found."""
+    return [room for room in KIT_ROOMS if (ROOT / "core" / room / f"{name}.h").exists()]
 
 
-def labs_may(name, room):
-    return room in ("base", "trace", "trace/store") or ((room or "").startswith("judge/") and name not in INSIDE_THE_JUDGE)
+def labs_may(name):
+    return is_shared_by_labs(name) or (len(kit_rooms(name)) == 1 and name not in INSIDE_THE_JUDGE)
 
 
-def tui_may(name, room):
-    return (room or "").partition("/")[0] not in ("process", "sandbox", "services", "fabric", "docker")
+def tui_may(name):
+    return name.partition("/")[0] not in ("process", "sandbox", "services", "fabric", "docker")
 
 
 def long_lines():
@@ -70,15 +69,14 @@ def long_lines():
 
 
 def broken_in_tui():
-    layers = makefile_list("TUI_LAYERS")
-    rank = {path.stem: n for n, layer in enumerate(layers) for path in ROOT.glob(f"tui/{layer}/*.h")}
     for path in sources("tui"):
-        if path.parent.name not in layers:
-            yield path, 1, f"the file is in no layer; the layers are {', '.join(layers)}"
+        mine = path.parent.name
+        if mine not in TUI_LAYERS:
+            yield path, 1, f"the file is in no layer; the layers are {', '.join(TUI_LAYERS)}"
             continue
         for number, name in includes(path):
-            if rank.get(name, 0) > layers.index(path.parent.name):
-                yield path, number, f"tui/{path.parent.name} may not include {name}.h of tui/{layers[rank[name]]}"
+            if name.rpartition("/")[0] in TUI_LAYERS[TUI_LAYERS.index(mine) + 1:]:
+                yield path, number, f"tui/{mine} may not include {name}.h"
 
 
 def is_shared_by_labs(name):
@@ -101,9 +99,6 @@ def broken_in_labs():
 
 
 def broken():
-    room, twice = rooms_of_headers()
-    for path in twice:
-        yield path, 1, "a header of this name stands in another room"
     for path in sources("core"):
         folder = path.parent.relative_to(ROOT / "core").as_posix()
         if folder not in (*ROOMS, "preload", "sdk/c") and path != ROOT / "core/cli/main.c":
@@ -111,20 +106,23 @@ def broken():
     for mine in ROOMS:
         for path in sorted(ROOT.glob(f"core/{mine}/*.[ch]")):
             for number, name in includes(path):
-                name = name.rpartition("/")[2]
-                if name in room and layer_of(room[name]) > layer_of(mine):
-                    yield path, number, f"{mine} may not include {name}.h of {room[name]}"
+                room = name.rpartition("/")[0]
+                if room in TUI_LAYERS or (room in ROOMS and layer_of(room) > layer_of(mine)):
+                    yield path, number, f"{mine} may not include {name}.h"
     yield from broken_in_tui()
     yield from broken_in_labs()
-    rules = {"labs": (lambda n, r: is_shared_by_labs(n) or labs_may(n, r), "a judge"), "tui": (tui_may, "the screen"), "docker": (lambda n, r: n in AGENT_MAY, "the agent"),
-             "solutions": (lambda n, r: (ROOT / f"core/sdk/c/{n}.h").exists(), "a solution")}
+    rules = {"labs": (labs_may, "a judge"), "tui": (tui_may, "the screen"),
+             "docker": (lambda name: name in AGENT_MAY, "the agent"),
+             "solutions": (lambda name: (ROOT / f"core/sdk/c/{name}.h").exists(), "a solution")}
     for folder, (may, who) in rules.items():
         for path in sources(folder):
             for number, name in includes(path):
-                if not (path.parent / f"{name}.h").exists() and not may(name, room.get(name)):
+                if not (path.parent / f"{name}.h").exists() and not may(name):
                     yield path, number, f"{who} may not include {name}.h"
     for path in [p for folder in ("core", *rules) for p in sources(folder)]:
         for number, name in includes(path):
+            if "../" in name and not path.is_relative_to(ROOT / "solutions"):
+                yield path, number, "name the header's folder from core/ or tui/, as in \"trace/event.h\""
             if "tests/" in name:
                 yield path, number, "nothing includes tests"
         if path != ROOT / ONLY_CURSES and re.search(r"#\s*include\s*<(n?cursesw?|term)\.h", path.read_text()):

@@ -61,7 +61,7 @@ def c_check(path: Path) -> Check:
         # The SDK is a header. Following every call into its JSON parser takes a minute for each solution.
         flags += ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]
     fewer = [] if PATH_ANALYSIS else ["--checks=-clang-analyzer-*"]
-    command = ["clang-tidy", "--quiet", "--config-file=.clang-tidy", *fewer, str(path), "--", "-xc", *flags]
+    command = ["clang-tidy-22", "--quiet", "--config-file=.clang-tidy", *fewer, str(path), "--", "-xc", *flags]
     return Check(f"clang-tidy {path}", command)
 
 
