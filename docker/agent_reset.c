@@ -56,7 +56,7 @@ static void execute_next_command(int listener)
 	execv("/proc/self/exe", words);
 }
 
-_Noreturn void agent_reset(struct agent *a, struct slice id)
+[[noreturn]] void agent_reset(struct agent *a, struct slice id)
 {
 	if (!reset_container(a) || !recreate_data_folder())
 		exit(EXIT_FAILURE);

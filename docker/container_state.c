@@ -79,10 +79,8 @@ bool container_state_describe(struct buf *b)
 	return describe_mounts(b);
 }
 
-static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *at)
+static int remove_entry(const char *path, const struct stat *, int, struct FTW *at)
 {
-	(void)st;
-	(void)type;
 	if (at->level > 0)
 		remove(path);
 	return 0;

@@ -6,12 +6,13 @@
 
 /* --- course_example.c: the course that `dlab course init` writes --- */
 /* Uses this machine's time zone, and due dates from two weeks after `now_s` on. Overwrites nothing. */
-int course_example_write(const char *folder, int64_t now_s, struct err *);
+[[nodiscard]] int course_example_write(const char *folder, int64_t now_s, struct err *);
 
 /* --- example_lab.c: the lab without C that `dlab new-lab` writes: the capstone's worked example, under a new
  * name --- */
 
 /* Creates the folder, complete or not at all. The title may be NULL. Appends a line for each file to `listing`. */
+[[nodiscard]]
 int example_lab_write(const char *home, const char *folder, const char *id, const char *title, struct buf *listing,
 	struct err *);
 /* Whether an own lab's Python reference is still the one that example_lab_write wrote, under any file name. */

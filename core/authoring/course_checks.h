@@ -21,6 +21,6 @@ void missing_tests_of_course_package(const struct course *);
 const struct test *own_lab_next_test(const struct course *, const struct assignment *, const struct test *);
 /* Returns the number of seeds that passed, which is 0 without a Python reference that runs here. Returns -1 and an
  * error if the grader crashes or the reference does not pass. */
-int own_lab_try_test(const struct lab *, const struct test *, struct err *);
+[[nodiscard]] int own_lab_try_test(const struct lab *, const struct test *, struct err *);
 
 #endif

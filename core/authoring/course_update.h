@@ -7,6 +7,6 @@
 #include "course/course.h"
 
 /* The course must be the followed one. Appends what has changed. */
-int course_update(struct workspace *, const struct course *, struct buf *report, struct err *);
+[[nodiscard]] int course_update(struct workspace *, const struct course *, struct buf *report, struct err *);
 
 #endif

@@ -10,6 +10,7 @@
 /* `written` has the new package's files, relative to `out`. Removes the other files of the previous package, and
  * replaces the manifest. Appends a line to `report` for each removed file, and a warning for each obsolete workflow or
  * autograder that stays. */
+[[nodiscard]]
 int package_manifest_update(struct arena *, const char *out, const struct file_list *written, struct buf *report,
 	struct err *);
 

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#define INTERNED (INT64_C(1) << 60) /* the first entry's value; above every 18-digit integer */
+constexpr int64_t INTERNED = INT64_C(1) << 60; /* the first entry's value; above every 18-digit integer */
 enum { ITEMS_SHOWN = 20 };
 
 struct edn_entry {

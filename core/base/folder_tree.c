@@ -163,12 +163,10 @@ struct tree_sum {
 	int64_t bytes, most;
 };
 
-static bool add_blocks(void *ctx, int folder, const char *name, const struct stat *st)
+static bool add_blocks(void *ctx, int, const char *, const struct stat *st)
 {
 	enum { BLOCK = 4096 };
 	struct tree_sum *sum = ctx;
-	(void)folder;
-	(void)name;
 	sum->bytes += st->st_blocks * 512 > BLOCK ? (int64_t)st->st_blocks * 512 : BLOCK;
 	return sum->bytes <= sum->most;
 }
@@ -180,11 +178,9 @@ int64_t tree_bytes(const char *path, int64_t most)
 	return sum.bytes;
 }
 
-static bool add_length(void *ctx, int folder, const char *name, const struct stat *st)
+static bool add_length(void *ctx, int, const char *, const struct stat *st)
 {
 	int64_t *bytes = ctx, length = S_ISREG(st->st_mode) ? (int64_t)st->st_size : 0;
-	(void)folder;
-	(void)name;
 	*bytes = length > INT64_MAX - *bytes ? INT64_MAX : *bytes + length; /* sparse files can be that long */
 	return true;
 }

@@ -5,6 +5,6 @@
 #include "json.h"
 
 /* The member `key` is optional. -1 and an error unless it is an integer from 1 to `newest`. */
-int format_version_check(const json_t *doc, const char *key, int newest, struct err *);
+[[nodiscard]] int format_version_check(const json_t *doc, const char *key, int newest, struct err *);
 
 #endif

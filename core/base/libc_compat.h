@@ -35,9 +35,8 @@ static inline int for_each_open_fd(int lowest, int (*visit)(int fd, void *contex
 	return rc;
 }
 
-static inline int close_fd_now(int fd, void *unused)
+static inline int close_fd_now(int fd, void *)
 {
-	(void)unused;
 	close(fd);
 	return 0;
 }

@@ -16,7 +16,7 @@ struct locked_folder {
 char *locked_folder_create(const char *parent, int *lock);
 bool locked_folder_is_marked(const char *path);
 
-int locked_folder_open(struct locked_folder *, const char *parent, struct err *);
+[[nodiscard]] int locked_folder_open(struct locked_folder *, const char *parent, struct err *);
 /* For a command that Ctrl-C kills: a detached process removes the folder as soon as its lock is released. */
 void locked_folder_remove_on_exit(const struct locked_folder *);
 /* Removes the folder and its contents. Does nothing if it was never opened. */

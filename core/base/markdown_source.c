@@ -14,15 +14,13 @@ struct source {
 	bool *is_code; /* for each byte */
 };
 
-static int skip_block(MD_BLOCKTYPE type, void *detail, void *source)
+static int skip_block(MD_BLOCKTYPE, void *, void *)
 {
-	(void)type, (void)detail, (void)source;
 	return 0;
 }
 
-static int skip_span(MD_SPANTYPE type, void *detail, void *source)
+static int skip_span(MD_SPANTYPE, void *, void *)
 {
-	(void)type, (void)detail, (void)source;
 	return 0;
 }
 

@@ -6,6 +6,6 @@
 
 /* Appends the file as UTF-8 with LF line ends, and without HTML comments, except in code fences and code spans. A
  * comment that is never closed extends to the end of the file. */
-int markdown_source_read(const char *path, size_t limit, struct buf *, struct err *);
+[[nodiscard]] int markdown_source_read(const char *path, size_t limit, struct buf *, struct err *);
 
 #endif

@@ -27,9 +27,8 @@ static int sql_round_up(int n)
 	return (n + 7) & ~7;
 }
 
-static int sql_start(void *unused)
+static int sql_start(void *)
 {
-	(void)unused;
 	return SQLITE_OK;
 }
 

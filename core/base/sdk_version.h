@@ -12,9 +12,9 @@ enum { SDK_CURRENT = 3, PROTOCOL_CURRENT = 2 };
 /* The version of the oldest SDK copy in a folder, or 0 if it has none. */
 int sdk_version_in(const char *folder);
 /* Fails, with the upgrade step, if the folder's SDK copy or its protocol in dlab.json is too old or too new. */
-int sdk_check(const char *folder, struct err *);
+[[nodiscard]] int sdk_check(const char *folder, struct err *);
 /* The same for a command started in `cwd`, judged by the files that it names and their folders. */
-int sdk_check_command(const char *cwd, char *const *argv, struct err *);
+[[nodiscard]] int sdk_check_command(const char *cwd, char *const *argv, struct err *);
 /* Whether the folder has the dlab_containers.h of release 0.11.0, and what its owner should do. */
 bool sdk_has_faulty_lists(const char *folder);
 #define SDK_FAULTY_LISTS \

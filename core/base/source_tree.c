@@ -57,10 +57,9 @@ struct listing {
 	struct file_list files;
 };
 
-static void add_to_listing(void *ctx, const char *path, const struct stat *st)
+static void add_to_listing(void *ctx, const char *path, const struct stat *)
 {
 	struct listing *l = ctx;
-	(void)st;
 	file_list_add(l->arena, &l->files, path);
 }
 

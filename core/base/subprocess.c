@@ -64,7 +64,7 @@ pid_t subprocess_fork(const struct subprocess *s)
 }
 
 /* A successful exec closes `report`. Any failure writes its errno there. */
-static _Noreturn void exec_or_report(const struct subprocess *s, int report)
+[[noreturn]] static void exec_or_report(const struct subprocess *s, int report)
 {
 	if (report <= STDERR_FILENO)
 		report = fcntl(report, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);

@@ -48,7 +48,7 @@ int64_t subprocess_cpu_ns(pid_t);
 
 /* Runs this dlab in a folder (NULL: the current one), and shows only its errors. Returns its exit status; -1 and an
  * error. */
-int dlab_run_quietly(const char *const *argv, const char *folder, struct err *);
+[[nodiscard]] int dlab_run_quietly(const char *const *argv, const char *folder, struct err *);
 /* Sets `line` to the first line that a shell command prints, without the newline. True if there was one, and the
  * command succeeded. */
 bool shell_first_line(const char *command, char *line, size_t size);

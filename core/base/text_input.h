@@ -17,9 +17,9 @@ struct text_input {
 };
 
 /* Appends a file, in any encoding that encoding.h reads. */
-int text_input_add_file(struct text_input *, const char *path, struct err *);
+[[nodiscard]] int text_input_add_file(struct text_input *, const char *path, struct err *);
 /* Appends UTF-8. Adding one input's text to an empty input gives the same pages. */
-int text_input_add(struct text_input *, struct slice text, struct err *);
+[[nodiscard]] int text_input_add(struct text_input *, struct slice text, struct err *);
 /* Borrowed. Pages past the end are empty. */
 struct slice text_input_page(const struct text_input *, int64_t page);
 void text_input_done(struct text_input *);

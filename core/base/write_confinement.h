@@ -13,12 +13,12 @@
 /* Before Linux 6.2, Landlock lets a process truncate any file, so it counts as missing there. */
 bool confinement_is_available(void);
 /* Creates the writable folder, and demands confinement until confinement_end, which accepts a zeroed struct too. */
-int confinement_begin(struct locked_folder *, struct err *);
+[[nodiscard]] int confinement_begin(struct locked_folder *, struct err *);
 void confinement_end(struct locked_folder *);
 /* The writable folder; NULL if no confinement is demanded. */
 const char *confinement_folder(void);
 /* If confinement is demanded, this process can from now on write only there, in a new scratch folder (scratch.h), and
  * in `extra_folder`, which may be NULL. Temporary files and compilers' caches move to the writable folder. */
-int confinement_enter(const char *extra_folder, struct err *);
+[[nodiscard]] int confinement_enter(const char *extra_folder, struct err *);
 
 #endif

@@ -51,9 +51,8 @@ void bench_done(struct bench *b)
 static volatile sig_atomic_t is_interrupted;
 static struct sigaction earlier_handling;
 
-static void note_interrupt(int number)
+static void note_interrupt(int)
 {
-	(void)number;
 	is_interrupted = true;
 }
 
@@ -77,9 +76,8 @@ bool bench_is_interrupted(void)
 
 /* --- running the points --- */
 
-static bool is_job_needed(const void *bench, size_t i)
+static bool is_job_needed(const void *, size_t)
 {
-	(void)bench, (void)i;
 	return !is_interrupted;
 }
 

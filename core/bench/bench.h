@@ -79,7 +79,7 @@ bool bench_plan_workload(const struct bench_plan *, int nodes, struct live_workl
 /* -1 if the lab does not say which of its requests are reads. */
 int bench_plan_reads_percent(const struct bench_plan *);
 /* -1 and the reason if the lab cannot be measured at all, or not in this way. */
-int bench_plan_check(const struct bench_plan *, struct err *);
+[[nodiscard]] int bench_plan_check(const struct bench_plan *, struct err *);
 /* Appends a warning and returns true if no test of the lab has this setting, or this word as its value. */
 bool bench_setting_is_unknown(struct buf *, const struct lab *, const char *name, const json_t *value);
 /* Removes the first line of `faults`. */
@@ -95,7 +95,7 @@ void bench_point_make_job(const struct bench_point *, const struct bench_plan *,
 void bench_init(struct bench *, const struct bench_plan *, const struct bench_node *,
 	const struct bench_node *reference);
 /* The sweep ends early if a node does not start or hangs, or if dlab itself fails. */
-int bench_run(struct bench *, int workers, struct err *);
+[[nodiscard]] int bench_run(struct bench *, int workers, struct err *);
 void bench_done(struct bench *);
 /* From now on, Ctrl-C only abandons the points that have not ended. A second one ends the process. */
 void bench_catch_interrupt(void);

@@ -52,6 +52,7 @@ extern const struct comparison comparisons[]; /* ended by one without a name */
 const struct comparison *comparison_find(const char *name);
 /* Fills in the figures for the row's protocol and size, from seeds 1 to `seeds` on sim. `home` has dlab's files.
  * Fails if the Python reference solution is missing or does not pass. */
+[[nodiscard]]
 int comparison_measure(const struct comparison *, struct comparison_row *, const char *home, int seeds, struct err *);
 
 #endif

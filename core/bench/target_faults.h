@@ -10,7 +10,7 @@
 size_t target_faults_count(const struct lab *);
 /* For the first point of a bench, which has figures. Stops at the first run that does not pass, and stores its job in
  * `failed`, for which the caller needs target_faults_done. -1 and an error if dlab itself fails. */
-int target_faults_run(const struct bench *, int workers, struct bench_point *failed, struct err *);
+[[nodiscard]] int target_faults_run(const struct bench *, int workers, struct bench_point *failed, struct err *);
 void target_faults_done(struct bench_point *failed);
 
 #endif

@@ -19,18 +19,11 @@
 #include "learner/workspace/partial_runs.h"
 #include "process/seal.h"
 
-/* Those of the screen are there when tui/ is (the Makefile says so): without it, the rest works. */
-#ifdef DLAB_TUI
-#define ON_SCREEN(commands) commands
-#else
-#define ON_SCREEN(commands)
-#endif
-
 /* In the order of `dlab help`. A line is a group, whose title is in cmd.c. */
 #define COMMANDS(X) \
 	X(new) X(next) X(guide) X(test) X(hint) X(watch) X(list) X(plan) X(bench) X(compare) X(quiz) X(solution) X(reset) \
-	X(replay) ON_SCREEN(X(open)) X(debug) X(shrink) X(explore) X(run) X(export) \
-	X(course) ON_SCREEN(X(demo) X(site)) X(grade) X(new_lab) X(check_lab) \
+	X(replay) X(open) X(debug) X(shrink) X(explore) X(run) X(export) \
+	X(course) X(demo) X(site) X(grade) X(new_lab) X(check_lab) \
 	X(maelstrom) X(check) X(warp) X(doctor) X(clean) X(completion) X(man) X(help)
 
 #define X(name) extern const struct command cmd_##name;
@@ -112,12 +105,10 @@ static int run_in_course(const struct command *c, int argc, char **argv)
 /* On a terminal, the dashboard; otherwise the list of commands. */
 static int alone(void)
 {
-#ifdef DLAB_TUI
 	static char name[] = "open", option[] = "--lesson";
 	static char *home[] = { name, option, NULL };
 	if (isatty(STDIN_FILENO) && style_of(stdout).terminal)
 		return finish(run_in_course(&cmd_open, 2, home));
-#endif
 	cmd_print_all(stderr);
 	return EXIT_USAGE;
 }

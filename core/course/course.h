@@ -23,10 +23,10 @@ struct course_time {
 };
 
 /* Fails unless the zone database has this name. "UTC" needs no database. */
-int course_zone_check(const char *zone, struct err *);
+[[nodiscard]] int course_zone_check(const char *zone, struct err *);
 /* "2027-01-29 23:59", optionally with seconds and with an offset ("-05:00", "Z"). A date alone means 23:59. Without an
  * offset, a time that the zone skips or repeats is an error. */
-int course_time_parse(struct slice, const char *zone, struct course_time *, struct err *);
+[[nodiscard]] int course_time_parse(struct slice, const char *zone, struct course_time *, struct err *);
 /* An instant, to the second, as the zone shows it. */
 struct course_time course_time_at(int64_t at_s, const char *zone);
 /* Whole days keep the time of day across a change of the clocks. If that time is skipped or repeated, the later
@@ -38,7 +38,7 @@ void course_time_print_iso(struct buf *, const struct course_time *);
 void course_time_print_exact(struct buf *, const struct course_time *);
 
 /* "15 minutes", "2 hours", "5 days"; at most a year. `whole_days` (or NULL) tells whether the unit is days. */
-int course_duration_parse(struct slice, int64_t *seconds, bool *whole_days, struct err *);
+[[nodiscard]] int course_duration_parse(struct slice, int64_t *seconds, bool *whole_days, struct err *);
 /* Appends it in the largest unit that divides it. */
 void course_duration_print(struct buf *, int64_t seconds);
 
@@ -144,6 +144,6 @@ bool course_opens_lab(const struct course *, const struct assignment *);
 /* Sets an error that names the line. Returns -1. */
 int course_error(const struct course *, int line, struct err *, const char *fmt, ...) PRINTF_LIKE(4, 5);
 /* Appends the absolute path of a file of the course. Fails unless it is a regular file, reached without a link. */
-int course_file(const struct course *, const char *relative, struct buf *, struct err *);
+[[nodiscard]] int course_file(const struct course *, const char *relative, struct buf *, struct err *);
 
 #endif

@@ -16,11 +16,12 @@
 /* Appends the copy's course.txt. */
 void course_print(struct buf *, const struct course *, enum course_audience);
 /* Lists the copy's other files, relative to the folder of a loaded course. */
+[[nodiscard]]
 int course_copy_files(const struct course *, enum course_audience, struct arena *, struct file_list *, struct err *);
 /* Writes the copy of a loaded course. `to` must not exist, and does not exist after a failure. */
-int course_copy_write(const struct course *, enum course_audience, const char *to, struct err *);
+[[nodiscard]] int course_copy_write(const struct course *, enum course_audience, const char *to, struct err *);
 /* Fails, and names the file, if one is missing or has changed. Converted line ends do not count. */
-int course_copy_verify(const char *folder, struct err *);
+[[nodiscard]] int course_copy_verify(const char *folder, struct err *);
 
 /* --- course_weights.c: the part of a rubric that students see: the weights of the tests, and the safety cap.
  *

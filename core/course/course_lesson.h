@@ -5,7 +5,7 @@
 #include "judge/lab/lab.h"
 
 /* Appends the course's lessons/LAB.md as markdown_source.h reads it. Returns 1, or 0 if there is none, or -1. */
-int course_lesson_read(const struct lab *, struct buf *, struct err *);
+[[nodiscard]] int course_lesson_read(const struct lab *, struct buf *, struct err *);
 /* The absolute path of the course's lessons/FILE, which the caller frees; NULL if there is none. */
 char *course_lesson_file(const char *file);
 /* Whether the course leaves out this part of one of its labs. */

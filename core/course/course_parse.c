@@ -126,10 +126,9 @@ static char *unquote(char *value)
 	return value;
 }
 
-static int set_version(struct parser *p, char *value, struct err *e)
+static int set_version(struct parser *, char *value, struct err *e)
 {
 	int64_t version;
-	(void)p;
 	if (!slice_int(slice_of(value), &version) || version < 1)
 		return expected("the format version, 1", value, e);
 	return version <= COURSE_FORMAT ? 0 : err_set(e, "the file has format version %lld, but this dlab reads only "

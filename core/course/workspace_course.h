@@ -26,19 +26,19 @@ bool workspace_has_course(const json_t *doc);
 /* The absolute path of the copy, which the caller frees, after verifying it. NULL and an error. */
 char *workspace_course_copy(const char *root, const json_t *doc, struct err *);
 /* Follows the workspace's course, if it has one. The error says how to repair a damaged copy. */
-int workspace_course_follow(const char *root, const json_t *doc, struct err *);
+[[nodiscard]] int workspace_course_follow(const char *root, const json_t *doc, struct err *);
 /* The same for the current folder. Outside any workspace, follows the installed course if `or_installed`.
  * In a checkout of MIT 6.5840 it follows that course, unless the user gave the command of a node. */
-int course_follow_here(bool or_installed, bool has_own_node, struct err *);
+[[nodiscard]] int course_follow_here(bool or_installed, bool has_own_node, struct err *);
 
 /* Writes a new copy beside the current one, and names it in `doc`, which the caller then saves. */
-int workspace_course_stage(const char *root, json_t *doc, const struct course *, struct err *);
+[[nodiscard]] int workspace_course_stage(const char *root, json_t *doc, const struct course *, struct err *);
 /* Removes the copies that `doc` does not name. */
 void workspace_course_prune(const char *root, const json_t *doc);
 
 /* Appends the README's section on the course, between marks. */
 void course_readme_section(struct buf *, const struct course *);
 /* Rewrites what is between those marks in the workspace's README.md, if it has them. */
-int course_readme_update(const char *root, const struct course *, struct err *);
+[[nodiscard]] int course_readme_update(const char *root, const struct course *, struct err *);
 
 #endif

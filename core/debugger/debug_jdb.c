@@ -89,7 +89,7 @@ static void note(const struct driver *d, enum debug_note letter)
 	free(path);
 }
 
-static _Noreturn void finish(struct driver *d)
+[[noreturn]] static void finish(struct driver *d)
 {
 	fputs(buf_cstr(&d->answer), stdout);
 	fflush(stdout);
@@ -272,7 +272,7 @@ static void show_answer(struct driver *d)
 	d->answer.n = 0;
 }
 
-_Noreturn void jdb_drive(const struct debug_spec *spec)
+[[noreturn]] void jdb_drive(const struct debug_spec *spec)
 {
 	struct driver d = { .spec = spec };
 	debug_signals_catch();

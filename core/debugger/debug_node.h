@@ -54,10 +54,10 @@ struct debug_node {
 };
 
 /* Also catches SIGINT, SIGTERM and SIGHUP, which then set `quit`. To be closed in any case. */
-int debug_node_open(struct debug_node *, const struct debug_spec *, struct err *);
+[[nodiscard]] int debug_node_open(struct debug_node *, const struct debug_spec *, struct err *);
 void debug_node_close(struct debug_node *);
 
-int debug_node_start(struct debug_node *, char *const *env, struct err *);
+[[nodiscard]] int debug_node_start(struct debug_node *, char *const *env, struct err *);
 /* Ends the process, as a crash does. Harmless if there is none. */
 void debug_node_kill(struct debug_node *);
 /* Sets what the debugger's `event` command prints. */
@@ -68,7 +68,7 @@ void debug_node_poll_for(struct debug_node *, int ms);
 /* Whether dlab's own pdb runs inside the node. */
 bool debug_node_uses_pdb(const struct debug_node *);
 /* Hands the waiting node to the debugger. Also returns 0 if `quit` or `closed` was set meanwhile. */
-int debug_node_attach(struct debug_node *, struct err *);
+[[nodiscard]] int debug_node_attach(struct debug_node *, struct err *);
 /* Ends the node's input, and waits until the user has left the debugger. */
 void debug_node_finish(struct debug_node *);
 
@@ -94,7 +94,7 @@ size_t jdb_class_path_at(char *const *argv);
 /* The command with an agent on 127.0.0.1, whose port is put into the spec. Owned by the caller; NULL and an error. */
 char **jdb_add_agent(struct debug_spec *, char *const *argv, struct err *);
 /* Runs the driver in this process, which must be a new child. */
-_Noreturn void jdb_drive(const struct debug_spec *);
+[[noreturn]] void jdb_drive(const struct debug_spec *);
 
 /* --- debug_signals.c: the signals that `dlab debug` and its jdb driver poll for --- */
 struct debug_signals {

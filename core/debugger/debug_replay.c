@@ -378,10 +378,8 @@ static int replay_event(struct replay *r, const struct event *event, struct err 
 
 /* --- the whole replay --- */
 
-static uint16_t no_type(void *ctx, struct slice type)
+static uint16_t no_type(void *, struct slice)
 {
-	(void)ctx;
-	(void)type;
 	return 0;
 }
 

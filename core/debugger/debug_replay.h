@@ -23,7 +23,7 @@ struct replay_spec {
 };
 
 /* Prints its progress. 0 when the session has ended, 1 if the node exited before the target, or -1 and an error. */
-int debug_replay(const struct replay_spec *, struct debug_node *, struct err *);
+[[nodiscard]] int debug_replay(const struct replay_spec *, struct debug_node *, struct err *);
 
 /* --- debug_compare.c: compares what a replayed node writes in one step with what the recording has --- */
 /* The first pair of outputs that differ, as text for a terminal. */

@@ -235,7 +235,7 @@ void compose_pods_stop_services(struct pods *p)
 	is_interrupted_within(0);
 	puts("Stopping the services, so that they can save their data. Press Ctrl-C to kill them.");
 	fflush(stdout);
-	compose_spawn(&process, &p->cluster->compose->cli, stop, &ignored);
+	(void)compose_spawn(&process, &p->cluster->compose->cli, stop, &ignored);
 	while (compose_poll(&process, &ignored) > 0)
 		if (is_interrupted_within(STOP_POLL_MS)) {
 			pods_each(p, lanes_all_nodes(p->cluster->lanes), "kill", &ignored);

@@ -9,9 +9,9 @@
 #include "docker_pods.h"
 
 /* For cluster.compose. The agents are running when it returns. Call pods_close in any case. */
-int compose_pods_open(struct pods *, const struct cluster *, struct err *);
+[[nodiscard]] int compose_pods_open(struct pods *, const struct cluster *, struct err *);
 /* Does not wait, because health checks may take long. */
-int compose_pods_start_services(const struct pods *, struct compose_process *, struct err *);
+[[nodiscard]] int compose_pods_start_services(const struct pods *, struct compose_process *, struct err *);
 /* Waits for `docker compose stop`, which follows their dependencies, signals and grace periods. SIGINT kills them. */
 void compose_pods_stop_services(struct pods *);
 /* As fabric_ops.dial, to the node's first published port. */
@@ -49,6 +49,6 @@ bool compose_watch_may_start(struct compose_watch *, int node);
 /* Readable when a step has work to do. */
 int compose_watch_fd(const struct compose_watch *);
 /* Reports what has happened, without waiting. Also call it now and then when the descriptor is not readable. */
-int compose_watch_step(struct compose_watch *, struct err *);
+[[nodiscard]] int compose_watch_step(struct compose_watch *, struct err *);
 
 #endif

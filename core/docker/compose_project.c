@@ -248,7 +248,7 @@ static void find_separator(struct compose_project *p)
 	const struct compose_command list = { .words = project_command(p, json_pack("[ss]", "config", "--images")) };
 	char *line = xasprintf("\n%s_%s\n", p->name, node->service);
 	buf_char(&images, '\n');
-	compose_run(&p->cli, list, &images, NULL, &(struct err){ "" });
+	(void)compose_run(&p->cli, list, &images, NULL, &(struct err){ "" });
 	p->separator = strcasestr(buf_cstr(&images), line) ? '_' : '-';
 	free(line);
 	buf_done(&images);

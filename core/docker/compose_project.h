@@ -34,7 +34,7 @@ struct compose_process {
 	int out, err; /* files in memory */
 };
 
-int compose_cli_find(struct compose_cli *, const char *engine_socket, struct err *);
+[[nodiscard]] int compose_cli_find(struct compose_cli *, const char *engine_socket, struct err *);
 void compose_cli_done(struct compose_cli *);
 
 /* As the user types it. */
@@ -44,11 +44,12 @@ static inline const char *compose_cli_name(const struct compose_cli *cli)
 }
 
 /* Runs a command to its end, and appends its stdout and stderr (either may be NULL). The error is Compose's own. */
-int compose_run(const struct compose_cli *, struct compose_command, struct buf *out, struct buf *warnings,
+[[nodiscard]] int compose_run(const struct compose_cli *, struct compose_command, struct buf *out, struct buf *warnings,
 	struct err *);
+[[nodiscard]]
 int compose_spawn(struct compose_process *, const struct compose_cli *, struct compose_command, struct err *);
 /* Does not wait. 1 while it runs, 0 once it has succeeded, or -1 and Compose's error. */
-int compose_poll(struct compose_process *, struct err *);
+[[nodiscard]] int compose_poll(struct compose_process *, struct err *);
 /* Ends it, if it still runs. */
 void compose_stop(struct compose_process *);
 
@@ -120,7 +121,7 @@ static inline bool compose_is_external(const json_t *network_or_volume)
 
 /* Changes nothing in the engine. In the project, it marks the container names that are taken, and makes the networks
  * that exist external. The error says what the user can do, which is never to remove something. */
-int compose_resolve_clashes(struct compose_project *, struct err *);
+[[nodiscard]] int compose_resolve_clashes(struct compose_project *, struct err *);
 
 /* --- compose_data.c: finds other containers that write to a service's data, which two servers would corrupt.
  *

@@ -26,7 +26,7 @@ const struct runtime_image *runtime_image_with(const char *word);
 const struct runtime_image *runtime_image_for_servers(char *const *argv, unsigned uid, struct arena *);
 /* Fails if the command's main class was compiled for a newer Java than the image has. The JVM would refuse to load it,
  * which would look like a crash of the node. */
-int runtime_image_check(const struct runtime_image *, char *const *argv, const char *cwd, struct err *);
+[[nodiscard]] int runtime_image_check(const struct runtime_image *, char *const *argv, const char *cwd, struct err *);
 
 /* --- docker_image.c --- */
 #define AGENT_IMAGE "dlab-agent:" DLAB_VERSION
@@ -37,9 +37,9 @@ enum image_state { IMAGE_READY, IMAGE_MISSING, IMAGE_OUTDATED, IMAGE_ERROR };
 enum image_state agent_image_state(struct docker *d, struct err *e);
 /* Checks that node_image exists (NULL: nodes run in the agent image), then builds the agent image if necessary.
  * A build prints a notice to stderr and can take minutes. */
-int docker_prepare_images(struct docker *d, const char *node_image, struct err *e);
+[[nodiscard]] int docker_prepare_images(struct docker *d, const char *node_image, struct err *e);
 /* Builds the image if it is missing. */
-int docker_prepare_runtime_image(struct docker *d, const struct runtime_image *runtime, struct err *e);
+[[nodiscard]] int docker_prepare_runtime_image(struct docker *d, const struct runtime_image *runtime, struct err *e);
 
 /* --- server_image.c: a user's image of a socket server, which runs as its Dockerfile says: as its own user, in its own
  * working directory, on a writable file system. It may therefore run as root, so the current folder is not mounted.

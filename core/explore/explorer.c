@@ -51,7 +51,7 @@ void explorer_make_job(const struct explorer *x, const char *schedule, struct jo
 {
 	struct fault_schedule parsed;
 	struct err ignored;
-	fault_schedule_parse(&parsed, x->spec.lab, schedule, &ignored);
+	(void)fault_schedule_parse(&parsed, x->spec.lab, schedule, &ignored);
 	j->spec = x->spec;
 	j->spec.test = parsed.workload.test;
 	j->spec.schedule = schedule;

@@ -40,9 +40,9 @@ struct explore_state {
 };
 
 /* 1 if the file was read; 0 if there is none; -1 and an error if it is damaged or too new. */
-int explore_state_load(struct explore_state *, const char *path, struct err *);
+[[nodiscard]] int explore_state_load(struct explore_state *, const char *path, struct err *);
 /* Replaces the file as a whole. Its folder must exist. */
-int explore_state_save(const struct explore_state *, const char *path, struct err *);
+[[nodiscard]] int explore_state_save(const struct explore_state *, const char *path, struct err *);
 
 /* --- explorer.c --- */
 enum { EXPLORE_DEPTH_MAX = 2 };
@@ -75,9 +75,9 @@ struct explorer {
 
 /* Each returns 0, also if a run failed or the search was stopped; -1 and an error if it cannot start its workers. */
 /* Runs depth 0. If that passes, sets is_prepared and *behavior, which changes if any of these runs does. */
-int explorer_prepare(struct explorer *, uint64_t *behavior, struct err *);
+[[nodiscard]] int explorer_prepare(struct explorer *, uint64_t *behavior, struct err *);
 /* Goes on from state.at. */
-int explorer_search(struct explorer *, struct err *);
+[[nodiscard]] int explorer_search(struct explorer *, struct err *);
 void explorer_done(struct explorer *);
 
 /* All schedules of this depth and the lower ones were run. Only for a deterministic node does that make it complete. */
@@ -120,9 +120,9 @@ struct explore_session {
 };
 
 /* Reads the saved search from the workspace's state folder. -1 and an error if it is damaged. */
-int explore_session_open(struct explore_session *, const char *state_folder, struct err *);
+[[nodiscard]] int explore_session_open(struct explore_session *, const char *state_folder, struct err *);
 /* Searches until a run fails, the time is over, a signal arrives or nothing is left. -1 and an error. */
-int explore_session_run(struct explore_session *, struct err *);
+[[nodiscard]] int explore_session_run(struct explore_session *, struct err *);
 /* To be called in any case. A signal that stopped the search now has its usual effect. */
 void explore_session_close(struct explore_session *);
 

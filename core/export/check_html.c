@@ -4,7 +4,16 @@
 #include "check_result.h"
 #include "export.h"
 #include "export_player.h"
-#include "timeline.h"
+
+static const unsigned char timeline_html[] = {
+#embed "timeline.html" suffix(, 0)
+};
+static const unsigned char timeline_css[] = {
+#embed "timeline.css" suffix(, 0)
+};
+static const unsigned char timeline_js[] = {
+#embed "timeline.js" suffix(, 0)
+};
 
 enum { VALUE_COLUMNS = 400, FLUSH_BYTES = 1 << 16 };
 
@@ -135,10 +144,11 @@ int check_write_html(const struct check_result *r, FILE *file, struct err *e)
 	export_html_head(&head, nonce);
 	export_add_xml(&head, slice_of(r->path));
 	fprintf(file, "%s: dlab check</title>\n<style>\n%s%s</style>\n</head>\n<body>\n%s"
-		"<script type=\"application/json\" id=\"data\">", buf_cstr(&head), export_html_css, timeline_css,
-		timeline_html);
+		"<script type=\"application/json\" id=\"data\">", buf_cstr(&head), export_html_css, (const char *)timeline_css,
+		(const char *)timeline_html);
 	buf_done(&head);
 	write_data(r, file);
-	fprintf(file, "</script>\n<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n", nonce, timeline_js);
+	fprintf(file, "</script>\n<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n", nonce,
+		(const char *)timeline_js);
 	return 0;
 }

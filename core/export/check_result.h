@@ -29,7 +29,7 @@ size_t check_notes(const struct ops_file *, const char *notes[CHECK_NOTES_MAX]);
 /* stages/manual/histories.md documents the keys. The caller checks the stream for write errors. */
 void check_write_json(const struct check_result *, FILE *);
 /* A self-contained page with a timeline. */
-int check_write_html(const struct check_result *, FILE *, struct err *);
+[[nodiscard]] int check_write_html(const struct check_result *, FILE *, struct err *);
 
 /* --- for the two reports --- */
 

@@ -104,10 +104,9 @@ static void add_poll(struct buf *b, const struct edn_form *form, struct edn_exch
 	buf_str(b, "]]");
 }
 
-static void add_body(struct buf *b, const struct edn_form *form, struct edn_exchange x)
+static void add_body(struct buf *b, const struct edn_form *, struct edn_exchange x)
 {
 	static const char *const envelope[] = { "type", "msg_id", "in_reply_to", NULL };
-	(void)form;
 	edn_add_object(b, x.reply.s ? x.reply : x.request, envelope);
 }
 

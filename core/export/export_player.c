@@ -7,13 +7,22 @@
 #include "export_player.h"
 #include "trace/lab_terms.h"
 #include "trace/reachability.h"
-#include "player.h"
 #include "base/text.h"
 #include "trace/work_meter.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <sys/random.h>
+
+static const unsigned char player_html[] = {
+#embed "player.html" suffix(, 0)
+};
+static const unsigned char player_css[] = {
+#embed "player.css" suffix(, 0)
+};
+static const unsigned char player_js[] = {
+#embed "player.js" suffix(, 0)
+};
 
 enum {
 	EVENTS_MOST = 20000,       /* the last ones: there the verdict is */
@@ -468,7 +477,7 @@ static void add_names(struct player *w)
 
 /* --- the whole --- */
 
-const struct slice player_style = { player_css, sizeof player_css - 1 };
+const struct slice player_style = { (const char *)player_css, sizeof player_css - 1 };
 
 int player_key(char *out, size_t size, struct err *err)
 {
@@ -486,7 +495,7 @@ uint64_t player_add(struct export *x, const char *key, uint64_t *left, struct er
 	w->x = x;
 	survey(w, err);
 	if (w->first) {
-		buf_str(&x->out, player_html);
+		buf_str(&x->out, (const char *)player_html);
 		buf_str(&x->out, "<script type=\"application/json\" id=\"run\">");
 		add_events(w, err);
 		add_changes(w, err);
@@ -494,7 +503,7 @@ uint64_t player_add(struct export *x, const char *key, uint64_t *left, struct er
 		export_chart(x, &w->line, w->first, w->last, err);
 		add_names(w);
 		buf_printf(&x->out, "</script>\n<script nonce=\"%s\">\n", key);
-		buf_slice(&x->out, (struct slice){ player_js, sizeof player_js - 1 });
+		buf_slice(&x->out, (struct slice){ (const char *)player_js, sizeof player_js - 1 });
 		buf_str(&x->out, "</script>\n");
 		board_done(&w->board);
 	}

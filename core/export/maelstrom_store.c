@@ -25,10 +25,9 @@ struct source {
 
 typedef int file_writer(struct source *, FILE *, struct err *);
 
-static int write_results(struct source *s, FILE *f, struct err *e)
+static int write_results(struct source *s, FILE *f, struct err *)
 {
 	struct buf b = BUF_EMPTY;
-	(void)e;
 	maelstrom_results_print(&b, &(struct maelstrom_outcome){ s->record->options, s->record->result, &s->run });
 	fwrite(b.s, 1, b.n, f);
 	buf_done(&b);
@@ -45,9 +44,8 @@ static int write_history_table(struct source *s, FILE *f, struct err *e)
 	return export_history_table(s->file, f, e) < 0 ? -1 : 0;
 }
 
-static int write_report(struct source *s, FILE *f, struct err *e)
+static int write_report(struct source *s, FILE *f, struct err *)
 {
-	(void)e;
 	fprintf(f, "%.*s", SLICE_ARG(s->record->report));
 	return 0;
 }
@@ -60,9 +58,8 @@ static int write_export(struct source *s, FILE *f, struct err *e)
 	return export_run(s->format, &ask, s->file, f, &shown, &left, e) == 0 ? 0 : -1;
 }
 
-static int write_node_log(struct source *s, FILE *f, struct err *e)
+static int write_node_log(struct source *s, FILE *f, struct err *)
 {
-	(void)e;
 	for (uint64_t seq = 1; seq <= trace_count(s->run.trace); seq++) {
 		const struct event *event = trace_at(s->run.trace, seq);
 		if (event->kind != EVENT_LOG || event->src != s->node)

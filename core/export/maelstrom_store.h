@@ -16,7 +16,7 @@ struct maelstrom_record {
 };
 
 /* Writes below the current folder. 0, or -1 and an error. */
-int maelstrom_store_write(const struct maelstrom_record *, struct err *);
+[[nodiscard]] int maelstrom_store_write(const struct maelstrom_record *, struct err *);
 
 /* --- maelstrom_results.c: the results.edn of a `dlab maelstrom` run, nested and laid out as Maelstrom prints it.
  *

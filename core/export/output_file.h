@@ -14,8 +14,8 @@ struct output_file {
 };
 
 /* NULL and "-" mean stdout. */
-int output_file_open(struct output_file *, const char *path, struct err *);
+[[nodiscard]] int output_file_open(struct output_file *, const char *path, struct err *);
 /* Without `whole`, the new file is discarded and the result is -1, with the error unchanged. */
-int output_file_close(struct output_file *, bool whole, struct err *);
+[[nodiscard]] int output_file_close(struct output_file *, bool whole, struct err *);
 
 #endif

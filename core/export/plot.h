@@ -13,7 +13,7 @@
 #include "axis_scale.h"
 
 /* "No such key" and a failed compare-and-set are errors of the protocol, but the service has worked: they are OK. */
-enum plot_outcome { PLOT_OK, PLOT_ERROR, PLOT_TIMEOUT, PLOT_WAITING, PLOT_OUTCOMES };
+enum plot_outcome : uint8_t { PLOT_OK, PLOT_ERROR, PLOT_TIMEOUT, PLOT_WAITING, PLOT_OUTCOMES };
 /* In rising order of weight. PLOT_OTHER is a fault without a duration, such as a clock's jump. */
 enum plot_fault { PLOT_OTHER, PLOT_NETWORK, PLOT_PARTITION, PLOT_PAUSE, PLOT_CRASH, PLOT_FAULTS };
 enum { PLOT_ALL = -1 }; /* the row that sums the nodes' rows */
@@ -24,7 +24,7 @@ struct plot_request {
 	int64_t sent_ns, end_ns;
 	int64_t late_ns;  /* with `load N/s`: how long it had been due when it was sent */
 	int16_t node;
-	uint8_t outcome;  /* enum plot_outcome */
+	enum plot_outcome outcome;
 	bool is_negative; /* OK, but with an error code */
 	bool is_redirect; /* an error that only points to the leader; it is not plotted */
 	bool lacks_leader; /* an error with `leader: null` */
@@ -63,8 +63,8 @@ void plot_free(struct plot *);
 void plot_see(struct plot *, const struct moment *, const struct event *, struct slice type);
 /* Takes the requests from the run's history, if it has one. Later events of other kinds than these change only
  * `messages_ns`. 0, or -1 and an error. */
-int plot_read_history(struct plot *, struct store_run *, struct err *);
-#define PLOT_KINDS (UINT64_C(1) << EVENT_CALL | (MOMENT_KINDS & ~(UINT64_C(1) << EVENT_STATE)))
+[[nodiscard]] int plot_read_history(struct plot *, struct store_run *, struct err *);
+constexpr uint64_t PLOT_KINDS = UINT64_C(1) << EVENT_CALL | (MOMENT_KINDS & ~(UINT64_C(1) << EVENT_STATE));
 
 struct plot_cell {
 	uint32_t count[PLOT_OUTCOMES]; /* PLOT_WAITING: requests that began before this column, and end after it */

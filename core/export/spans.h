@@ -41,7 +41,7 @@ struct run_spans {
 
 /* Reads the whole run. A span is selected if the export takes the event that begins it. Returns 0, or -1 and an error.
  * Call run_spans_done in either case. */
-int run_spans_read(struct run_spans *, struct export *, struct err *);
+[[nodiscard]] int run_spans_read(struct run_spans *, struct export *, struct err *);
 void run_spans_done(struct run_spans *);
 
 #endif

@@ -9,6 +9,7 @@
 #define DLAB_INTERCEPTOR_H
 
 #include "fabric.h"
+#include "trace/byzantine_mark.h"
 
 enum { DELIVERIES_MAX = 3 };
 
@@ -20,7 +21,7 @@ struct delivery {
 	int note_arg;
 	struct slice body; /* s == NULL: only the note */
 	int dst;
-	uint8_t alteration; /* enum alteration */
+	enum alteration alteration;
 	enum delivery_fate fate;
 	int64_t delay_ns;
 };

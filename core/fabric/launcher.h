@@ -35,6 +35,7 @@ bool failures_are_rerun(void);
 /* `cold_reason` is borrowed; NULL allows fast starts. The failure of a trial is not reported, and so not confirmed. */
 void launcher_begin_run(struct launcher *, const char *cold_reason, bool is_trial, bool is_storm);
 /* As child_spawn. The launcher adds the program, the storm, the cold reason and the refusals to the facts. */
+[[nodiscard]]
 int launcher_spawn(struct launcher *, struct start_facts, const struct launch *, struct child *, struct err *);
 /* Call this before child_kill for a node that is between two steps. If its process is kept for reuse, the child looks
  * as if it had been killed, and its stderr can still be read. */

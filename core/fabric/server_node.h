@@ -26,7 +26,7 @@ enum {
 /* `argv` may be NULL. */
 bool is_server_node(char *const *argv);
 /* Fails, and names the Debian package, if this machine lacks a program that the node needs. */
-int server_node_check_installed(char *const *argv, struct err *);
+[[nodiscard]] int server_node_check_installed(char *const *argv, struct err *);
 /* Appends each package that the node needs, after a space. */
 void server_node_print_packages(struct buf *, char *const *argv);
 /* How long to wait for init_ok. SERVER_NODE gives up earlier, and says why. */

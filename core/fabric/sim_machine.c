@@ -50,7 +50,7 @@ static void lose_power(struct fabric *f, int node, const struct fault *fault)
 		router_say(&f->router, f->now, EVENT_KILL, node, 0, SLICE_NONE);
 		sim_end_node(f, node, EXIT_POWER_LOSS);
 	}
-	disk_lose_power(sim_disk(f, node), (enum disk_loss)fault->loss, damage_seed(f, PURPOSE_POWER, node), &damage,
+	(void)disk_lose_power(sim_disk(f, node), (enum disk_loss)fault->loss, damage_seed(f, PURPOSE_POWER, node), &damage,
 		&f->failure);
 	report_damage(f, node, fault->kind, "lost", &damage, "lost no data");
 }
@@ -61,7 +61,7 @@ static void corrupt(struct fabric *f, int node, const struct fault *fault)
 	/* or a second flip would undo the first */
 	f->flips_now = f->flipped_ms == f->now / NS_PER_MS ? f->flips_now + 1 : 0;
 	f->flipped_ms = f->now / NS_PER_MS;
-	disk_flip_bit(sim_disk(f, node), fault->type, rng_derive(damage_seed(f, PURPOSE_FLIP, node), f->flips_now),
+	(void)disk_flip_bit(sim_disk(f, node), fault->type, rng_derive(damage_seed(f, PURPOSE_FLIP, node), f->flips_now),
 		&damage, &f->failure);
 	report_damage(f, node, fault->kind, "has a flipped bit:", &damage,
 		*fault->type ? "is not corrupted: that file is missing or empty" : "is not corrupted: it has stored no data");

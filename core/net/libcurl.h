@@ -23,6 +23,6 @@ struct libcurl {
 
 extern struct libcurl libcurl;
 
-int libcurl_load(struct err *);
+[[nodiscard]] int libcurl_load(struct err *);
 
 #endif

@@ -19,6 +19,6 @@ struct libmicrohttpd {
 
 extern struct libmicrohttpd mhd;
 
-int libmicrohttpd_load(struct err *);
+[[nodiscard]] int libmicrohttpd_load(struct err *);
 
 #endif

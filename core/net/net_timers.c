@@ -9,7 +9,7 @@
 #include <limits.h>
 #include <netinet/tcp.h>
 
-#define NEVER INT64_MAX
+constexpr int64_t NEVER = INT64_MAX;
 
 /* Linux's defaults and limits. */
 static const struct tcp_option {

@@ -11,7 +11,7 @@
 #include <sys/syscall.h>
 #include <ucontext.h>
 
-#include "../base/libc_compat.h"
+#include "base/libc_compat.h"
 #include "checkpoint_in.h"
 #include "checkpoint_protocol.h"
 
@@ -37,10 +37,9 @@ static void discard_input(char buffer[PROC_TEXT_BYTES])
 
 /* A child must not see its pipe close, or it could finish its work after the node's crash. So files are closed only if
  * there is no child, and otherwise the whole process group dies together, as in child_kill. */
-static void restore(int signal_number)
+static void restore(int)
 {
 	struct checkpoint *s = checkpoint;
-	(void)signal_number;
 	if (kernel_state_hash(s->memory.text) == s->kernel_state && memory_restore(&s->memory)) {
 		closefrom(STDERR_FILENO + 1);
 		discard_input(s->memory.text);

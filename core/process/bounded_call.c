@@ -39,7 +39,7 @@ static void close_files_except(int kept)
 }
 
 /* The first byte tells the parent that the files are closed. */
-static _Noreturn void answer_and_exit(const struct bounded_call *call, int fd)
+[[noreturn]] static void answer_and_exit(const struct bounded_call *call, int fd)
 {
 	struct buf answer = BUF_EMPTY;
 	if (call->closes_files)

@@ -29,13 +29,13 @@ struct running_call {
 };
 
 /* Appends the function's answer. -1 if it did not return; the error then completes "the process ...". */
-int bounded_call(const struct bounded_call *, struct buf *answer, struct err *);
+[[nodiscard]] int bounded_call(const struct bounded_call *, struct buf *answer, struct err *);
 /* The same in three steps. If the start succeeds, bounded_call_end must follow. */
-int bounded_call_start(struct running_call *, const struct bounded_call *, struct err *);
+[[nodiscard]] int bounded_call_start(struct running_call *, const struct bounded_call *, struct err *);
 /* Appends what arrives of the answer. True once the call is over, and false after `ms` without any output. */
 bool bounded_call_wait(struct running_call *, int ms, struct buf *answer);
 /* Kills the process if it is still running. Returns as bounded_call does. */
-int bounded_call_end(struct running_call *, struct err *);
+[[nodiscard]] int bounded_call_end(struct running_call *, struct err *);
 /* Cheap enough for every event. It does nothing outside such a call. */
 void bounded_call_progress(void);
 

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 /* For a thread that neither stops nor ends, such as a main thread that has exited before the others. */
-#define STOP_LIMIT_NS (10 * NS_PER_S)
+constexpr int64_t STOP_LIMIT_NS = 10 * NS_PER_S;
 
 static int index_of(const struct call_stepper *s, pid_t thread)
 {

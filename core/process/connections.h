@@ -8,8 +8,8 @@
 
 /* Each process counts with its descendants. Both use the loopback, so a port identifies its owner. Fails if this
  * process may not copy their descriptors. */
-int connections_reset(pid_t from, pid_t to, struct err *);
+[[nodiscard]] int connections_reset(pid_t from, pid_t to, struct err *);
 /* Fails if the kernel or a seccomp profile, such as Docker's default, does not allow that. */
-int connections_check(struct err *);
+[[nodiscard]] int connections_check(struct err *);
 
 #endif

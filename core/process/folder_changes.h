@@ -17,7 +17,7 @@ struct folder_changes *folder_changes_open(int count, struct err *);
 /* Accepts NULL. */
 void folder_changes_close(struct folder_changes *);
 /* Watching a folder again is harmless. */
-int folder_changes_watch(struct folder_changes *, int number, const char *path, struct err *);
+[[nodiscard]] int folder_changes_watch(struct folder_changes *, int number, const char *path, struct err *);
 /* Forgets the folder's changes so far. `now_ns` is the run's time. */
 void folder_changes_forget(struct folder_changes *, int number, int64_t now_ns);
 /* Whether the folder has changed since then. */

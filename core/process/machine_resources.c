@@ -12,7 +12,7 @@
 #include "base/base.h"
 #include "base/compare.h"
 
-#define UNLIMITED INT64_MAX
+constexpr int64_t UNLIMITED = INT64_MAX;
 enum { LINE_BYTES = 512, KB_PER_MB = 1024, BYTES_PER_MB = 1 << 20 };
 
 /* The number after the first `label` in a file, or `otherwise`. */

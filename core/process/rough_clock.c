@@ -2,8 +2,11 @@
 
 #include <stdlib.h>
 
-#include "clock_library.h" /* made from core/preload/clock.c */
 #include "preload_library.h"
+
+static const unsigned char clock_library[] = {
+#embed <clock.so> /* built from core/preload */
+};
 
 /* The variable with something before what it says already. */
 static char *prepended(const char *name, const char *text, char joint)
@@ -14,7 +17,7 @@ static char *prepended(const char *name, const char *text, char joint)
 
 bool rough_clock_put(const char *path)
 {
-	return preload_library_put(path, (struct slice){ clock_library, sizeof clock_library });
+	return preload_library_put(path, (struct slice){ (const char *)clock_library, sizeof clock_library });
 }
 
 int rough_clock_env(const char *path, int64_t begin_ns, char **entries)

@@ -43,11 +43,9 @@ static bool is_descendant(pid_t pid)
 	return false;
 }
 
-static void on_resume(int number, siginfo_t *info, void *context)
+static void on_resume(int, siginfo_t *info, void *)
 {
 	int saved = errno;
-	(void)number;
-	(void)context;
 	if (!is_descendant(info->si_pid))
 		resumptions = (sig_atomic_t)((unsigned)resumptions + 1);
 	errno = saved;

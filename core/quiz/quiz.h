@@ -61,7 +61,7 @@ struct quiz_request {
 
 /* 0, also if it finds no question; -1 and an error, as when the node does not build. Call quiz_done in any case.
  * Without `box` or `strangers`, call confinement_begin (write_confinement.h) first, if it is available. */
-int quiz_find(struct quiz *, const struct quiz_request *, struct err *);
+[[nodiscard]] int quiz_find(struct quiz *, const struct quiz_request *, struct err *);
 void quiz_done(struct quiz *);
 
 /* --- as text (question_text.c) --- */

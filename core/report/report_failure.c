@@ -395,7 +395,7 @@ static void store_reruns(const struct test_report *t)
 	struct buf text = BUF_EMPTY;
 	json_print(&text, explanation);
 	if (t->worst->store_path)
-		store_amend(t->worst->store_path, &(struct store_pair){ STORE_EXPLANATION, buf_as_slice(&text) }, 1,
+		(void)store_amend(t->worst->store_path, &(struct store_pair){ STORE_EXPLANATION, buf_as_slice(&text) }, 1,
 			STORE_SAME_EVIDENCE, &(struct err){ "" });
 	json_decref(explanation);
 	buf_done(&text);

@@ -15,15 +15,13 @@ static void stop_after_init(struct play *p)
 	play_for(p, 0); /* handles the exit of the last node to answer init */
 }
 
-static void make_probe(const void *ctx, size_t i, struct job *j)
+static void make_probe(const void *ctx, size_t, struct job *j)
 {
-	(void)i;
 	j->spec = ((const struct probe *)ctx)->spec;
 }
 
-static bool probe_ended(void *ctx, size_t i, struct job *j)
+static bool probe_ended(void *ctx, size_t, struct job *j)
 {
-	(void)i;
 	((struct probe *)ctx)->needs_vtime = j->result.needs_vtime;
 	return false;
 }

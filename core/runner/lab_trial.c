@@ -12,10 +12,9 @@ static void make(const void *ctx, size_t i, struct job *j)
 		.seed = t->first_seed + i, .first = 1 };
 }
 
-static bool ended(void *ctx, size_t i, struct job *j)
+static bool ended(void *ctx, size_t, struct job *j)
 {
 	struct trial_run *run = ctx;
-	(void)i;
 	job_free(run->last);
 	run->last = job_take(j);
 	return run->last->result.verdict == VERDICT_PASS;

@@ -19,12 +19,12 @@ struct lab_trial {
 /* Stops at the first run that does not pass. Returns that run, or else the last one (job_free); NULL and an error. */
 struct job *lab_trial_run(const struct lab_trial *, struct err *);
 /* Repeats a run in a new grader process and new nodes. 1 if the trace is the same, 0 if not; -1 and an error. */
-int lab_trial_repeats(const struct job *, struct err *);
+[[nodiscard]] int lab_trial_repeats(const struct job *, struct err *);
 
 /* --- scenario_trial.c: tries scenario tests on the reference solutions, before they decide anyone's grade --- */
 /* Fails if a lab's Python solution does not pass its scenario. Without that solution or Python, it tries nothing. */
-int scenario_trial(const struct scenario_set *, struct err *);
+[[nodiscard]] int scenario_trial(const struct scenario_set *, struct err *);
 /* The same for one scenario. Returns the number of seeds that passed, which is 0 if it could not be tried; or -1. */
-int scenario_trial_one(const struct scenario_entry *, struct err *);
+[[nodiscard]] int scenario_trial_one(const struct scenario_entry *, struct err *);
 
 #endif

@@ -27,6 +27,6 @@ struct shortage_watch {
 void shortage_watch_start(struct shortage_watch *);
 /* Call it after each try, with NULL for the output of one that did not fail. Returns 0 if the result stands, or
  * SHORTAGE_RETRY, or -1 and a MACHINE_ERROR. */
-int shortage_check(struct shortage_watch *, const char *output, int nodes, struct err *);
+[[nodiscard]] int shortage_check(struct shortage_watch *, const char *output, int nodes, struct err *);
 
 #endif

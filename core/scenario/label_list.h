@@ -17,7 +17,7 @@ struct label_lists {
 /* Appends the value of the field that a label names between braces. */
 typedef void label_field_fn(struct buf *, struct slice field, const void *ctx);
 
-int label_list_check(struct slice list, struct err *);
+[[nodiscard]] int label_list_check(struct slice list, struct err *);
 /* Removes a list's first entry. False if there is none. Its label has no `s` if the entry is only a name. */
 bool label_list_next(struct slice *list, struct slice *name, struct slice *label);
 /* The label for this name, or `otherwise` if its entry has none. Without `s` if the name is not listed. */

@@ -7,7 +7,7 @@
 #include "base/base.h"
 
 /* `lab` and `file` are glob patterns. No match is not an error. After success, the caller calls globfree. */
-int lesson_files_find(glob_t *, const char *lab, const char *file, struct err *);
+[[nodiscard]] int lesson_files_find(glob_t *, const char *lab, const char *file, struct err *);
 
 /* --- demo_nodes.c: finds a demo's node by the path that it had up to release 0.3.0. Scenario files and stored runs
  * contain those paths --- */

@@ -38,9 +38,8 @@ static int bridge(const struct lanes *l, int node, struct fault *out)
 }
 
 /* Each node hears a different majority: itself and the nodes after it. */
-static int ring(const struct lanes *l, int node, struct fault *out)
+static int ring(const struct lanes *l, int, struct fault *out)
 {
-	(void)node;
 	for (int to = 0; to < l->nodes; to++) {
 		lane_set heard = consecutive(l, to, l->nodes / 2 + 1);
 		out[to] = (struct fault){ .kind = FAULT_CUT, .from = lanes_all_nodes(l) & ~heard, .to = lane_bit(to) };

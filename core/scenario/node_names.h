@@ -16,7 +16,7 @@ int node_names_count(const char *names);
 /* As lanes_init if `names` is NULL. Otherwise the names decide the size, and the first node is also n1. */
 void node_names_init_lanes(struct lanes *, const char *names, int nodes, int first);
 /* Fails if there are names, but not for that many nodes. */
-int node_names_check_size(const char *names, int64_t nodes, struct err *);
+[[nodiscard]] int node_names_check_size(const char *names, int64_t nodes, struct err *);
 /* Whether a fault would read the word as a set of nodes, a client or one of dlab's own services. */
 bool node_name_is_reserved(const char *name);
 

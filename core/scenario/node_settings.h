@@ -7,7 +7,7 @@
 #include "base/json.h"
 
 /* Adds the pairs to a JSON object. A value is on, off, JSON, or a word. */
-int node_settings_parse(json_t *config, struct slice text, struct err *);
+[[nodiscard]] int node_settings_parse(json_t *config, struct slice text, struct err *);
 /* Appends the members of a JSON object in that form, and nothing for anything else. */
 void node_settings_print(struct buf *, struct slice config);
 /* The config in the STORE_OPTIONS of a live run; empty if there is none. */

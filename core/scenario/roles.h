@@ -23,6 +23,6 @@ bool role_exists(const struct roles *, struct slice word);
  * unless they are leaders. 0 and an error if there is no such node. */
 lane_set role_find(const struct roles *, struct slice word, struct err *);
 /* The same as text: "n2,n3". */
-int role_print_nodes(struct buf *, const struct roles *, struct slice word, struct err *);
+[[nodiscard]] int role_print_nodes(struct buf *, const struct roles *, struct slice word, struct err *);
 
 #endif

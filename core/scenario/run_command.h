@@ -41,7 +41,7 @@ struct load_command {
 /* A whole number from 0 to 100, with or without a percent sign. */
 bool run_percent_parse(struct slice, int *percent);
 /* Takes the words after `load`. */
-int run_load_parse(struct slice words, struct load_command *, struct err *);
+[[nodiscard]] int run_load_parse(struct slice words, struct load_command *, struct err *);
 /* Takes a whole line. Any other command gives a load that is off. */
 struct load_command run_load_of(struct slice line);
 /* `load on`, `load N` or `load N/s`, with or without a test. */
@@ -50,9 +50,10 @@ bool run_is_load_on(struct slice line);
 bool run_is_live_only(struct slice first_word);
 bool run_is_disk_fault(struct slice first_word);
 /* What follows "lie": nodes and perhaps a test's ID, or "off", which names no node. */
+[[nodiscard]]
 int run_lie_parse(const struct lanes *, struct slice rest, lane_set *who, struct slice *test, struct err *);
 /* Checks a whole line: a fault, or a request with or without "send". With `sockets`, a request is any text. */
-int run_command_check(const struct lanes *, struct slice, bool sockets, struct err *);
+[[nodiscard]] int run_command_check(const struct lanes *, struct slice, bool sockets, struct err *);
 /* The line that an event records; without `s` if it records none. */
 struct slice run_command_of(const struct event *);
 

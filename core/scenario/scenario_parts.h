@@ -10,12 +10,12 @@ int setting_find(struct slice key);
 /* Sets those that follow from the path or are constant. */
 void settings_default(struct scenario *);
 /* The error does not name the line. */
-int setting_parse(struct scenario *, enum scenario_setting, struct slice value, struct err *);
+[[nodiscard]] int setting_parse(struct scenario *, enum scenario_setting, struct slice value, struct err *);
 
 /* --- scenario_marks.c: parses a demo's claims about its replies: `subject:`, `claim:` and `wrong:` --- */
 /* The enum scenario_mark_kind of a key; -1 if it is another key. */
 int mark_kind_of(struct slice key);
 /* Adds a mark to the last step, after its actions so far. 0, or -1 and an error. */
-int mark_parse(struct scenario *, enum scenario_mark_kind, struct slice value, struct err *);
+[[nodiscard]] int mark_parse(struct scenario *, enum scenario_mark_kind, struct slice value, struct err *);
 
 #endif

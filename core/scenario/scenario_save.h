@@ -53,6 +53,6 @@ struct recording {
 void recording_add(struct recording *, const struct event *);
 /* A fork of a test also writes a copy of its run file, PATH.db. Never overwrites a file.
  * Frees the recording, also on failure. */
-int recording_save(struct recording *, struct slice path, int64_t end_ns, struct err *);
+[[nodiscard]] int recording_save(struct recording *, struct slice path, int64_t end_ns, struct err *);
 
 #endif

@@ -98,11 +98,10 @@ static void on_connection(void *server, struct MHD_Connection *handle, void **co
 
 /* --- requests --- */
 
-static void *on_request_line(void *server, const char *uri, struct MHD_Connection *handle)
+static void *on_request_line(void *, const char *uri, struct MHD_Connection *handle)
 {
 	struct http_connection *c = mhd.MHD_get_connection_info(handle, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 	const char *mark = uri ? strchr(uri, '?') : NULL;
-	(void)server;
 	c->query.n = c->body.n = c->received = 0;
 	c->has_headers = false;
 	buf_str(&c->query, mark ? mark + 1 : "");
@@ -159,14 +158,12 @@ static enum MHD_Result queue_or_suspend(struct http_connection *c)
 }
 
 /* Called for the headers, for each chunk of the body, at the body's end, and again after a suspension. */
-static enum MHD_Result on_request(void *server, struct MHD_Connection *handle, const char *path, const char *method,
-	const char *version, const char *data, size_t *size, void **context)
+static enum MHD_Result on_request(void *server, struct MHD_Connection *, const char *path, const char *method,
+	const char *, const char *data, size_t *size, void **context)
 {
 	struct http_server *s = server;
 	struct http_connection *c = *context;
 	bool is_first_call = !c->has_headers;
-	(void)handle;
-	(void)version;
 	c->has_headers = true;
 	if (c->is_replaced)
 		return MHD_NO;
@@ -303,9 +300,8 @@ int http_server_fd(const struct http_server *s)
 	return s->epoll;
 }
 
-static void refuse_while_closing(void *ctx, struct http_request *r)
+static void refuse_while_closing(void *, struct http_request *r)
 {
-	(void)ctx;
 	http_respond(r, MHD_HTTP_SERVICE_UNAVAILABLE, "text/plain", SLICE("The server is stopping.\n"), NULL);
 }
 

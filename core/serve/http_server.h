@@ -58,9 +58,9 @@ void listener_stop_sharing(void);
 /* This process is a run of a dashboard. */
 bool listener_is_inherited(void);
 /* A listening socket that does not block, which the caller owns; or -1 and an error. */
-int listener_open(const struct serve_options *, struct err *);
+[[nodiscard]] int listener_open(const struct serve_options *, struct err *);
 /* The same for an additional port, which is never shared with the dashboard or with other machines. */
-int listener_open_loopback(int port, struct err *);
+[[nodiscard]] int listener_open_loopback(int port, struct err *);
 /* The same port on ::1, which some clients take for localhost. It belongs to this run. -1 if the machine has no such
  * address, or if the port is in use, which it prints. */
 int listener_open_ipv6(int port);

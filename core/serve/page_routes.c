@@ -1,6 +1,15 @@
 #include "gateway.h"
 
-#include "client_page.h"
+static const unsigned char client_page_html[] = {
+#embed "client_page.html" suffix(, 0)
+};
+static const unsigned char client_page_css[] = {
+#embed "client_page.css" suffix(, 0)
+};
+static const unsigned char client_page_js[] = {
+#embed "client_page.js" suffix(, 0)
+};
+
 
 static void serve_page_file(struct http_request *r, const char *content_type, const char *text)
 {
@@ -59,11 +68,11 @@ static void serve_page_state(struct audience *a, struct http_request *r)
 bool page_serve(struct audience *a, struct http_request *r)
 {
 	if (strcmp(r->path, "/") == 0 && http_wants_html(r))
-		serve_page_file(r, "text/html; charset=utf-8", client_page_html);
+		serve_page_file(r, "text/html; charset=utf-8", (const char *)client_page_html);
 	else if (strcmp(r->path, PAGE_PREFIX "style.css") == 0)
-		serve_page_file(r, "text/css; charset=utf-8", client_page_css);
+		serve_page_file(r, "text/css; charset=utf-8", (const char *)client_page_css);
 	else if (strcmp(r->path, PAGE_PREFIX "script.js") == 0)
-		serve_page_file(r, "text/javascript; charset=utf-8", client_page_js);
+		serve_page_file(r, "text/javascript; charset=utf-8", (const char *)client_page_js);
 	else if (strcmp(r->path, PAGE_PREFIX "lab") == 0)
 		serve_document(r, describe_lab_for_page(a));
 	else if (strcmp(r->path, PAGE_PREFIX "state") == 0)

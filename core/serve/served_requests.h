@@ -20,7 +20,7 @@ void served_requests_done(struct served_requests *);
 /* Its row in the lab's table, or NULL. */
 const struct call *served_call(const struct served_requests *, const char *type);
 /* A type that the lab does not declare may be the learner's own. It is refused if only dlab or a node would send it. */
-int served_requests_admit(struct served_requests *, const char *type, struct err *);
+[[nodiscard]] int served_requests_admit(struct served_requests *, const char *type, struct err *);
 /* A copy of that row, with the defaults for what the lab does not declare. Only a declared type has `ask`. */
 struct call served_meaning(const struct served_requests *, const char *type);
 bool served_has_use(const struct served_requests *, const char *type, enum call_use);

@@ -42,6 +42,7 @@ struct served_run {
 };
 
 /* Before the nodes start, so that a port that is in use is reported first. Call served_run_close in any case. */
+[[nodiscard]]
 int served_run_open(struct served_run *, const struct serve_options *, const struct run_spec *, struct err *);
 /* Once the nodes are ready: starts to answer, and prints how to ask. */
 void served_run_begin(struct served_run *, struct live_commands *);
@@ -52,7 +53,7 @@ void served_run_step(struct served_run *);
 /* Lets a moment pass, and then steps. On sim, the moment ends early if `input` is readable; -1: none. */
 void served_run_advance(struct served_run *, int input);
 /* The command `visitors`, with "on", "off", "new" or nothing. It prints the state of the room, or the new address. */
-int served_run_visitors(struct served_run *, struct slice word, struct err *);
+[[nodiscard]] int served_run_visitors(struct served_run *, struct slice word, struct err *);
 /* The event should not be printed: it belongs to a page's repeated reads, or may contain a visitor's text. */
 bool served_run_hides(const struct served_run *, const struct event *);
 void served_run_close(struct served_run *);

@@ -18,11 +18,11 @@
 enum { SHARE_BREAK_MINUTES = 30, SHARE_AGE_HOURS = 4 };
 
 /* In the dashboard, before it starts a served run: its runs will have the token that the first of them chooses. */
-int share_token_share_with_children(struct err *);
+[[nodiscard]] int share_token_share_with_children(struct err *);
 /* In a run that listens on `port`. With port 0, the token is neither taken over nor handed on. */
-int share_token_begin(int port, bool wants_new, struct err *);
+[[nodiscard]] int share_token_begin(int port, bool wants_new, struct err *);
 /* From now on, the old token is refused. */
-int share_token_replace(struct err *);
+[[nodiscard]] int share_token_replace(struct err *);
 /* Call it often while the run lasts, so that the break begins at its end. */
 void share_token_keep_alive(void);
 /* Borrowed; empty before share_token_begin. */

@@ -46,7 +46,7 @@ void trace_limit_step(struct trace_limit *t, json_t *status)
 		return;
 	if (t->commands->load.is_on) { /* its requests are part of the history */
 		struct run_state state = live_state(t->commands);
-		live_load_set(&t->commands->load, p, &state, SLICE("off"), &(struct err){ "" });
+		(void)live_load_set(&t->commands->load, p, &state, SLICE("off"), &(struct err){ "" });
 	}
 	full_trace_collect(p);
 }

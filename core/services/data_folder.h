@@ -39,12 +39,12 @@ struct data_folder {
 };
 
 /* Creates or locks the folder, and counts the run. Call data_folder_close after an error too. */
-int data_folder_open(struct data_folder *, const char *path, const struct data_owner *, struct err *);
+[[nodiscard]] int data_folder_open(struct data_folder *, const char *path, const struct data_owner *, struct err *);
 void data_folder_close(struct data_folder *);
 
 /* Gives new services the keys of earlier runs. */
-int data_folder_restore(struct data_folder *, struct services *, struct err *);
+[[nodiscard]] int data_folder_restore(struct data_folder *, struct services *, struct err *);
 /* The write is durable when this returns. */
-int data_folder_save(struct data_folder *, const struct service_write *, struct err *);
+[[nodiscard]] int data_folder_save(struct data_folder *, const struct service_write *, struct err *);
 
 #endif

@@ -20,7 +20,7 @@ struct etcd_relay;
 
 /* A TCP socket that is bound to a free loopback port, or -1. Until it is closed, the port is not free for others, but a
  * server that sets SO_REUSEADDR can listen on it. */
-int reserve_loopback_port(int *port, struct err *);
+[[nodiscard]] int reserve_loopback_port(int *port, struct err *);
 
 /* Forwards to the members' ports, and fills in the ports that they must advertise. NULL on error. */
 struct etcd_relay *etcd_relay_open(const int member_port[ETCD_MEMBERS], int relay_port[ETCD_MEMBERS], struct err *);
@@ -40,7 +40,7 @@ int etcd_cluster_client_port(const struct etcd_cluster *, int member);
 /* As etcd_relay_isolate. */
 void etcd_cluster_isolate(struct etcd_cluster *, int member);
 /* -1 if a member has exited, with the end of its log. */
-int etcd_cluster_check(struct etcd_cluster *, struct err *);
+[[nodiscard]] int etcd_cluster_check(struct etcd_cluster *, struct err *);
 /* Kills and reaps the members. The folder stays. NULL is harmless. */
 void etcd_cluster_close(struct etcd_cluster *);
 

@@ -332,10 +332,9 @@ static void range(struct etcd_model *m, const json_t *request, json_t *response)
 	free(found);
 }
 
-static void compact(struct etcd_model *m, const json_t *request, json_t *response)
+static void compact(struct etcd_model *m, const json_t *request, json_t *)
 {
 	int64_t revision = etcd_int(&m->in, request, "revision");
-	(void)response;
 	etcd_bool(&m->in, request, "physical");
 	need_revision(m, revision, m->compacted ? m->compacted + 1 : 0);
 	if (may_change(m))
@@ -497,10 +496,9 @@ static void lease_keepalive(struct etcd_model *m, const json_t *request, json_t 
 		renew(m, lease, response);
 }
 
-static void lease_revoke(struct etcd_model *m, const json_t *request, json_t *response)
+static void lease_revoke(struct etcd_model *m, const json_t *request, json_t *)
 {
 	int64_t id = etcd_int(&m->in, request, "ID");
-	(void)response;
 	need_lease(m, id);
 	if (may_change(m))
 		revoke_lease(m, find_lease(m, id));

@@ -108,17 +108,15 @@ static void keep_report(struct play *p, json_t *report)
 	json_object_update(((struct trial *)p->spec->watch_ctx)->record, report);
 }
 
-static void make_job(const void *ctx, size_t i, struct job *j)
+static void make_job(const void *ctx, size_t, struct job *j)
 {
-	(void)i;
 	j->spec = ((const struct trial *)ctx)->spec;
 }
 
-static bool job_ended(void *ctx, size_t i, struct job *j)
+static bool job_ended(void *ctx, size_t, struct job *j)
 {
 	const struct result *r = &j->result;
 	json_t *record = ((struct trial *)ctx)->record;
-	(void)i;
 	if (r->verdict == VERDICT_WORLD)
 		json_object_set_new(record, "error", json_string_nocheck(j->err.text));
 	else if (r->verdict != VERDICT_PASS)

@@ -31,10 +31,11 @@ struct attack_result {
 /* The puzzle gives only the cluster's settings. The commands are lines of `dlab run`, from the start of the nodes on,
  * and one more second passes after the last. The twin runs only if the flawed node has broken a rule. Each run has a
  * process of its own and a time limit. -1 only if the environment fails. */
+[[nodiscard]]
 int attack_judge(const struct scenario *puzzle, const struct attack_node *flawed, const struct attack_node *twin,
 	struct slice commands, struct attack_result *, struct err *);
 /* Refuses `load`, which would find the bug in the player's place. */
-int attack_check_command(struct slice line, struct err *);
+[[nodiscard]] int attack_check_command(struct slice line, struct err *);
 /* Static: "the changed node" or "the flawed node", and "the unchanged node" or "the correct node". */
 const char *attack_flawed_name(const struct scenario *);
 const char *attack_twin_name(const struct scenario *);

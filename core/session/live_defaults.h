@@ -31,7 +31,7 @@ int64_t live_required_latency_ms(const struct lab *);
 /* The rest is for the reference solution. -1: the usual random latency. */
 int64_t live_default_latency_ms(const struct live_defaults *, bool as_demo);
 /* Adds the lab's settings that `config` lacks. Fails if it has one that the reference would not understand. */
-int live_defaults_add(json_t *config, const struct live_defaults *, int nodes, struct err *);
+[[nodiscard]] int live_defaults_add(json_t *config, const struct live_defaults *, int nodes, struct err *);
 /* Appends the commands that make the cluster ready to serve, such as the joins of kademlia. */
 void live_defaults_print_setup(struct buf *, const struct live_defaults *);
 

@@ -34,7 +34,8 @@ static const struct event *previous_in_flight(struct search *s)
 {
 	for (const struct event *e; (e = previous_event(s));) {
 		char key[24];
-		bool ends = e->kind == EVENT_DROP || e->kind == EVENT_QUEUE || (e->kind == EVENT_RECV && !event_is_duplicate(e));
+		bool ends = e->kind == EVENT_DROP || e->kind == EVENT_QUEUE ||
+			(e->kind == EVENT_RECV && !event_is_duplicate(e));
 		if ((!ends && e->kind != EVENT_SEND) || !is_on_link(s->run->lanes, e))
 			continue;
 		snprintf(key, sizeof key, "%llu", (unsigned long long)e->msg);

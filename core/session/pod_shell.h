@@ -7,6 +7,6 @@
 #include "base/base.h"
 
 /* Runs `docker exec` on this terminal until the user leaves. `owner` is the dlab process that runs the cluster. */
-int pod_shell(pid_t owner, const char *node, struct err *);
+[[nodiscard]] int pod_shell(pid_t owner, const char *node, struct err *);
 
 #endif

@@ -73,7 +73,7 @@ static enum typed_result translate_load(const struct run_state *s, struct slice 
 	line_take_word(&line);
 	buf_printf(out, "load %.*s", SLICE_ARG(line));
 	struct load_command load;
-	run_load_parse(line, &load, why);
+	(void)run_load_parse(line, &load, why);
 	if (!load.is_on || live_test_find(s->lab, load.test))
 		return TYPED_OK;
 	if (load.test.n && !slice_is(load.test, RUN_LOAD_EXAMPLES)) {

@@ -7,7 +7,7 @@
 
 #include "event_types.h"
 
-enum alteration {
+enum alteration : uint8_t {
 	ALTERED_NOT,
 	ALTERED_BY_TABLE, /* lie.h */
 	ALTERED_NUMBER,

@@ -11,7 +11,7 @@
 #include "lanes.h"
 
 /* Run files count these from the last one, so a new one goes first. */
-enum call_origin {
+enum call_origin : uint8_t {
 	ORIGIN_REFRESH,  /* a read that the page of a served run repeats by itself */
 	ORIGIN_WORKLOAD, /* of a test, a script or the user */
 	ORIGIN_POLL,     /* the grader watches a node */

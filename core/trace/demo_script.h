@@ -62,6 +62,6 @@ int script_reading_ms(const char *caption, const char *question);
 /* Owned. */
 char *script_to_json(const struct demo_script *);
 /* 0 and at least one step, in the order of the run; or -1 and an error. Call script_done either way. */
-int script_from_json(struct demo_script *, const char *json, struct err *);
+[[nodiscard]] int script_from_json(struct demo_script *, const char *json, struct err *);
 
 #endif

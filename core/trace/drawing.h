@@ -22,7 +22,7 @@ enum {
 enum picture_kind { PICTURE_GRAPH, PICTURE_LEVELS, PICTURE_AXIS };
 
 /* The key "mark": "focus" draws attention, "faint" is planned or outdated, and "gone" is deleted, lost or refused. */
-enum item_mark { ITEM_PLAIN, ITEM_FOCUS, ITEM_FAINT, ITEM_GONE };
+enum item_mark : uint8_t { ITEM_PLAIN, ITEM_FOCUS, ITEM_FAINT, ITEM_GONE };
 
 struct drawing_item {
 	char at[DRAWING_NAME];
@@ -32,7 +32,7 @@ struct drawing_item {
 	uint32_t since_ms;        /* when it last changed */
 	int16_t node;             /* its owner */
 	uint8_t tone;             /* as on the board; 0: none */
-	uint8_t mark;             /* enum item_mark */
+	enum item_mark mark;
 	bool settled;
 };
 

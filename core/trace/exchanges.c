@@ -7,7 +7,7 @@
 
 enum { FIRST_CAP = 256 };
 
-enum id_use {
+enum id_use : uint8_t {
 	ID_REAL,
 	ID_MAY_BE_UNSET, /* 0, beside an in_reply_to */
 	ID_UNSET,        /* the same in different messages */
@@ -20,7 +20,7 @@ struct exchange {
 	uint32_t sent, arrived; /* the message number of its last request, and of the last one that arrived */
 	uint32_t body;          /* a hash of the last request, if its id may be unset */
 	int16_t src, dst;
-	uint8_t use;            /* enum id_use */
+	enum id_use use;
 };
 
 struct message_link {

@@ -19,7 +19,7 @@ int step_writer(const struct lanes *, const struct event *);
 bool message_is_forged(const struct trace *, const struct event *);
 
 /* 0 if the run consists of steps; otherwise -1 and the reason. Reads only the start of the file. */
-int steps_check(struct store_run *, struct err *);
+[[nodiscard]] int steps_check(struct store_run *, struct err *);
 /* Whether its nodes wrote only at the time of their last input, as those do that send "done". The step of a slow node
  * may end later. */
 bool steps_are_lockstep(const struct trace *);

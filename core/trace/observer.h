@@ -5,6 +5,7 @@
 #ifndef DLAB_OBSERVER_H
 #define DLAB_OBSERVER_H
 
+#include "call_origin.h"
 #include "lab_picture.h"
 #include "observed_failure.h"
 
@@ -16,7 +17,7 @@ struct kept_message {
 	uint32_t request;    /* the event that it replies to, or 0 */
 	uint32_t keep_until; /* the message with the lowest is replaced first */
 	int16_t src, dst;
-	uint8_t origin;      /* of a client's request: enum call_origin */
+	enum call_origin origin; /* of a client's request */
 };
 
 struct observer {

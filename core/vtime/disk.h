@@ -56,8 +56,8 @@ void disk_sync_all(struct disk *);
 enum disk_loss { DISK_LOSS_RANDOM, DISK_LOSS_DROP, DISK_LOSS_TEAR, DISK_LOSS_COUNT };
 
 /* What survives is durable afterwards. */
-int disk_lose_power(struct disk *, enum disk_loss, uint64_t seed, struct buf *report, struct err *);
+[[nodiscard]] int disk_lose_power(struct disk *, enum disk_loss, uint64_t seed, struct buf *report, struct err *);
 /* Flips one bit in the file `name` (relative to the folder), or in any file if that is "". */
-int disk_flip_bit(struct disk *, const char *name, uint64_t seed, struct buf *report, struct err *);
+[[nodiscard]] int disk_flip_bit(struct disk *, const char *name, uint64_t seed, struct buf *report, struct err *);
 
 #endif

@@ -514,10 +514,8 @@ void tsc_trap(void)
 {
 }
 
-void tsc_trap_again(const struct thread *t, const struct user_regs_struct *r)
+void tsc_trap_again(const struct thread *, const struct user_regs_struct *)
 {
-	(void)t;
-	(void)r;
 }
 
 void tsc_release(struct thread *t)

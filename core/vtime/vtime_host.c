@@ -56,10 +56,9 @@ bool host_print(const struct vtime *v, const char *path, struct buf *out)
 	return true;
 }
 
-bool host_answer_uname(struct vtime *v, struct thread *t, const struct view_call *c, long *result)
+bool host_answer_uname(struct vtime *v, struct thread *t, const struct view_call *, long *result)
 {
 	struct utsname names;
-	(void)c;
 	if (!host_name(v) || uname(&names) != 0)
 		return false;
 	memset(names.nodename, 0, sizeof names.nodename);

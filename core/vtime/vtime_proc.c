@@ -360,10 +360,9 @@ static bool is_proc_root(const struct thread *t, int fd)
 }
 
 /* As in a PID namespace, only the program's own are listed. The folder's offset is the index of the next one. */
-bool proc_answer_listing(struct vtime *v, struct thread *t, const struct view_call *c, long *result)
+bool proc_answer_listing(struct vtime *v, struct thread *t, const struct view_call *, long *result)
 {
 	struct entry { uint64_t inode, next; uint16_t size; uint8_t type; char name[13]; };
-	(void)c;
 	if (!is_proc_root(t, (int)t->arg[0]))
 		return false;
 	size_t i = (size_t)GATE(v, t, SYS_lseek, t->arg[0], 0, SEEK_CUR), n = 0;

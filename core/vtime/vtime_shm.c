@@ -40,7 +40,7 @@ struct shared_memory {
 
 /* --- the janitor --- */
 
-static _Noreturn void janitor_main(struct locked_folder *folder, int from)
+[[noreturn]] static void janitor_main(struct locked_folder *folder, int from)
 {
 	sigset_t all;
 	struct buf ids = BUF_EMPTY;
@@ -170,10 +170,9 @@ static long segment_create(struct vtime *v, struct thread *t, key_t key)
 	return segment_id(v, m->segments++);
 }
 
-bool shm_answer_get(struct vtime *v, struct thread *t, const struct view_call *c, long *result)
+bool shm_answer_get(struct vtime *v, struct thread *t, const struct view_call *, long *result)
 {
 	key_t key = (key_t)t->arg[0];
-	(void)c;
 	if (!is_shared_with_us(t, "ns/ipc"))
 		return false;
 	for (size_t i = 0; key != IPC_PRIVATE && v->shm && i < v->shm->segments; i++) {
@@ -191,10 +190,9 @@ bool shm_answer_get(struct vtime *v, struct thread *t, const struct view_call *c
 	return true;
 }
 
-bool shm_answer_use(struct vtime *v, struct thread *t, const struct view_call *c, long *result)
+bool shm_answer_use(struct vtime *v, struct thread *t, const struct view_call *, long *result)
 {
 	long index = (int)t->arg[0] - segment_id(v, 0);
-	(void)c;
 	if (!v->shm || index < 0 || (size_t)index >= v->shm->segments)
 		return false;
 	struct segment *s = &v->shm->segment[index];

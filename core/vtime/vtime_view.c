@@ -113,10 +113,9 @@ static bool answer_open(struct vtime *v, struct thread *t, const struct view_cal
 }
 
 /* Servers size their stores by the free space. */
-static bool answer_statfs(struct vtime *v, struct thread *t, const struct view_call *c, long *result)
+static bool answer_statfs(struct vtime *v, struct thread *t, const struct view_call *, long *result)
 {
 	struct statfs disk;
-	(void)c;
 	if (!v->net)
 		return false;
 	*result = gate_call(v, t, t->nr, t->arg);

@@ -21,7 +21,7 @@ struct backlog_run {
 	uint64_t healed_seq;
 };
 
-static _Noreturn void fail_duplicate(struct play *p, const struct op *broadcast, const struct op *read)
+[[noreturn]] static void fail_duplicate(struct play *p, const struct op *broadcast, const struct op *read)
 {
 	FAIL_OPS(p, OPS(broadcast, read), .rule = "no duplication: a read returns each value once", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%lld appears once", (long long)broadcast->value),
@@ -107,7 +107,7 @@ static const char *hint_for_silence(struct play *p, const struct op *broadcast, 
 		"Does its backoff have an upper limit?"));
 }
 
-static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, const struct op *read,
+[[noreturn]] static void fail_missing(struct play *p, const struct op *broadcast, const struct op *read,
 	const struct backlog_run *run)
 {
 	const char *hint = !was_left_out(p, broadcast, read->node, run->healed_seq) ?

@@ -147,18 +147,16 @@ static void ask(struct play *p, int node, enum request type, int64_t key)
 	demand(p, send_request(p, node, type, key));
 }
 
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	static const unsigned weights[REQUESTS] = { [GET] = 4, [PUT] = 1 };
 	enum request type = (enum request)swarm_operation(p, rng, weights, REQUESTS);
-	(void)arg;
 	op->node = (int)rng_below(rng, WEB_SERVERS);
 	buf_str(body, request_body(p, op, type, (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, 2, KEYS))));
 }
 
-static void next_get(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_get(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	op->node = (int)rng_below(rng, WEB_SERVERS);
 	buf_str(body, request_body(p, op, GET, (int64_t)rng_below(rng, KEYS)));
 }
@@ -751,9 +749,8 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-static const char *why_no_herd_reply(struct play *p, const struct op *op)
+static const char *why_no_herd_reply(struct play *, const struct op *)
 {
-	(void)p, (void)op;
 	return "what is this get waiting for? Does every waiting get ask again? A timer replaces an earlier one of the "
 		"same name. Does a lease expire if its holder never fills the entry?";
 }
@@ -854,9 +851,8 @@ static bool has_all_roles(struct play *p)
 }
 
 /* Clients use only the web servers, so another node's reply promises nothing. */
-static void read_live_request(struct play *p, struct op *op)
+static void read_live_request(struct play *, struct op *op)
 {
-	(void)p;
 	op->key = field_int_or(op->request, "key", 0);
 	op->value = field_int_or(op->request, "value", 0);
 	if (op->node >= WEB_SERVERS || op->key < 0)

@@ -239,7 +239,7 @@ static const struct store_request *shared_read(struct play *p, const struct stor
 	return NULL;
 }
 
-static _Noreturn void fail_stale(struct play *p, const struct store_log *log, const struct op *put,
+[[noreturn]] static void fail_stale(struct play *p, const struct store_log *log, const struct op *put,
 	const struct op *get, int64_t stale_ms)
 {
 	const struct store_request *newer = put->data;

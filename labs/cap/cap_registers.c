@@ -118,10 +118,9 @@ static struct finding_subject subject_of(struct play *p, const struct access *wr
 
 /* --- measurements --- */
 
-static bool hides_always(const struct accesses *all, const struct op *old, const struct op *write,
-	const struct op *read)
+static bool hides_always(const struct accesses *, const struct op *, const struct op *,
+	const struct op *)
 {
-	(void)all, (void)old, (void)write, (void)read;
 	return true;
 }
 
@@ -227,7 +226,7 @@ static lane_set reached_by(struct play *p, const struct access *write)
 	return nodes;
 }
 
-static _Noreturn void fail_stale(struct play *p, const struct access *old, const struct access *missed,
+[[noreturn]] static void fail_stale(struct play *p, const struct access *old, const struct access *missed,
 	const struct access *read)
 {
 	lane_set writers = possible_copies(p, missed->op), readers = possible_copies(p, read->op);
@@ -370,9 +369,8 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 }
 
 /* A live check needs these two only to explain a violation. */
-static void need_common_rules(struct play *p, const struct lin_op *ops, size_t n)
+static void need_common_rules(struct play *p, const struct lin_op *, size_t)
 {
-	(void)ops, (void)n;
 	struct accesses *all = arena_alloc(play_arena(p), sizeof *all);
 	*all = collect(p, CAP_CP);
 	play_set_data(p, all);
@@ -432,9 +430,8 @@ void cap_need_majority_service(struct play *p)
 
 /* Each write may push the timestamps one millisecond ahead of the clock. */
 static bool hides_finally(const struct accesses *all, const struct op *old, const struct op *write,
-	const struct op *read)
+	const struct op *)
 {
-	(void)read;
 	return old == &initial_write || old->node == write->node ||
 		write->call_ns - old->return_ns > (CONCURRENT_MS + (int64_t)all->writes_n) * NS_PER_MS;
 }
@@ -557,7 +554,7 @@ static const char *why_diverged(struct play *p, const struct side *behind, const
 		"again and again, to every other node?", (long long)ahead->read->value, node);
 }
 
-static _Noreturn void fail_diverged(struct play *p, const struct accesses *all, const struct access *a,
+[[noreturn]] static void fail_diverged(struct play *p, const struct accesses *all, const struct access *a,
 	const struct access *b)
 {
 	struct side sides[] = { { a, last_source(all, a), 0 }, { b, last_source(all, b), 0 } };

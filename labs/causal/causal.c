@@ -80,27 +80,25 @@ static void keep_context(struct play *p, const struct op *op)
 }
 
 /* Each key has one writer, so there are no conflicts. */
-static void next_own_key(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_own_key(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	enum request type = (enum request)rng_below(rng, REQUESTS);
 	int64_t any = (int64_t)rng_below(rng, (uint64_t)play_test(p)->day.clients);
-	(void)arg;
 	buf_str(body, request_body(p, op, type, type == WRITE ? op->client - 1 : any));
 }
 
 /* A client writes at least once in four requests, which lets its context shrink. */
-static void next_any_key(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_any_key(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	int *reads = &clients_of(p)->reads_in_a_row[op->client];
 	enum request type = rng_below(rng, 4) == 0 || *reads == 3 ? WRITE : READ;
-	(void)arg;
 	*reads = type == READ ? *reads + 1 : 0;
 	buf_str(body, request_body(p, op, type, (int64_t)rng_below(rng, KEYS)));
 }
 
 /* Odd clients move to a random node before every second request, on average. Even clients stay, and watch them.
  * Client 1 writes at least once in four requests. */
-static void next_roaming(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_roaming(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	static const unsigned weights[REQUESTS] = { [WRITE] = 2, [READ] = 3 };
 	int *node = &clients_of(p)->node[op->client];
@@ -108,7 +106,6 @@ static void next_roaming(struct play *p, struct op *op, struct rng *rng, struct 
 	int64_t key = (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, KEYS, 6));
 	int any = swarm_target(p, (int)rng_below(rng, (uint64_t)play_nodes(p)));
 	int *reads = &clients_of(p)->reads_in_a_row[op->client];
-	(void)arg;
 	type = op->client == 1 && *reads == 3 ? WRITE : type;
 	*reads = type == READ ? *reads + 1 : 0;
 	if (rng_below(rng, 2) && op->client % 2 && !swarm_option(p, "sticky clients"))
@@ -331,17 +328,15 @@ static void write_same_key(struct play *p, lane_set at, int64_t n)
 			ask(p, lane_first(at) + 1, lane_first(at), WRITE, 0);
 }
 
-static void read_all_keys(struct play *p, lane_set at, int64_t unused)
+static void read_all_keys(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	for (; at; at &= at - 1)
 		for (int64_t key = 0; key < clients_of(p)->keys; key++)
 			ask(p, lane_first(at) + 1, lane_first(at), READ, key);
 }
 
-static void converge(struct play *p, lane_set unused, int64_t none)
+static void converge(struct play *p, lane_set, int64_t)
 {
-	(void)unused, (void)none;
 	need_convergence(p);
 }
 
@@ -369,25 +364,22 @@ static void tear_saves(struct play *p, lane_set at, int64_t n)
 	}
 }
 
-static const struct op *begin_write(struct play *p, int64_t round)
+static const struct op *begin_write(struct play *p, int64_t)
 {
-	(void)round;
 	return clients_of(p)->interrupted = send_request(p, 1, 0, WRITE, 0);
 }
 
-static void read_own_key(struct play *p, int64_t round)
+static void read_own_key(struct play *p, int64_t)
 {
 	struct clients *c = clients_of(p);
-	(void)round;
 	if (c->interrupted)
 		keep_context(p, c->interrupted);
 	c->interrupted = NULL;
 	ask(p, 1, 0, READ, 0);
 }
 
-static void write_again(struct play *p, int64_t round)
+static void write_again(struct play *p, int64_t)
 {
-	(void)round;
 	write_own_keys(p, lane_bit(0), 1);
 }
 
@@ -695,15 +687,13 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-static const char *why_no_roaming_reply(struct play *p, const struct op *op)
+static const char *why_no_roaming_reply(struct play *, const struct op *op)
 {
-	(void)p;
 	return json_member(op->request, "context").s ? NOT_WOKEN : NULL;
 }
 
-static const char *why_no_sticky_reply(struct play *p, const struct op *op)
+static const char *why_no_sticky_reply(struct play *, const struct op *)
 {
-	(void)p, (void)op;
 	return "this client has used no other node. Can the node answer from its own state alone?"
 		IF_RESTART(" After a restart, does it still know every version that was visible, "
 			"even one that was overwritten?");

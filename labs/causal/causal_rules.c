@@ -232,7 +232,7 @@ static struct finding_claim claim_access(struct play *p, const struct access *a,
 }
 
 /* Tells the chain of dependencies from the write to the read. The middle of a long one is left out. */
-static _Noreturn void fail_dependency(struct play *p, const struct access *write, const struct access *read)
+[[noreturn]] static void fail_dependency(struct play *p, const struct access *write, const struct access *read)
 {
 	struct finding f = { .rule = "causal order: a read reflects every write that it depends on", .source = PAPER,
 		.kind = FINDING_SAFETY, .expected = say_expected(p, write, read), .hint = hint_for(p, write, read),
@@ -249,7 +249,7 @@ static _Noreturn void fail_dependency(struct play *p, const struct access *write
 	play_fail_ops(p, OPS(write->op, read->op), f);
 }
 
-static _Noreturn void fail_lost_write(struct play *p, const struct access *write, const struct access *read)
+[[noreturn]] static void fail_lost_write(struct play *p, const struct access *write, const struct access *read)
 {
 	bool restarted = blamed_restart(p, write->op->node, write->op->call_seq, read->op->return_seq);
 	FAIL_OPS(p, OPS(write->op, read->op), .rule = "no lost updates: a write wins over those that it depends on",
@@ -296,9 +296,8 @@ static void need_one_winner(struct play *p, struct accesses all)
 
 /* --- the check --- */
 
-static bool precedes(struct play *p, const struct op *a, const struct op *b)
+static bool precedes(struct play *, const struct op *a, const struct op *b)
 {
-	(void)p;
 	return depends_on(b->data, a->data);
 }
 

@@ -82,9 +82,8 @@ static void set_drift(struct play *p, lane_set nodes, int64_t ppm)
 	play_fault(p, (struct fault){ .kind = FAULT_DRIFT, .from = nodes, .drift_ppm = (int32_t)ppm });
 }
 
-static void jump(struct play *p, lane_set nodes, int64_t n)
+static void jump(struct play *p, lane_set nodes, int64_t)
 {
-	(void)n;
 	for (; nodes; nodes &= nodes - 1) {
 		int64_t ms = rng_between(play_rng(p), SKEW_MIN_MS, SKEW_MAX_MS);
 		set_skew(p, lane_bit(lane_first(nodes)), rng_below(play_rng(p), 2) ? ms : -ms);
@@ -117,16 +116,14 @@ static void delay_replies(struct play *p, lane_set nodes, int64_t ms)
 	play_latency(p, lane_bit(TIME_SERVER), nodes, ms, 0, DIST_CONSTANT);
 }
 
-static void degraded(struct play *p, lane_set nodes, int64_t n)
+static void degraded(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	run_of(p)->is_degraded = true;
 	run_of(p)->degraded_ms = play_elapsed_ms(p);
 }
 
-static void recovered(struct play *p, lane_set nodes, int64_t n)
+static void recovered(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	run_of(p)->is_degraded = false;
 }
 
@@ -188,9 +185,8 @@ static void need_synchronized(struct play *p, int64_t within_ms)
 	}
 }
 
-static void synced(struct play *p, lane_set nodes, int64_t n)
+static void synced(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	play_for(p, WARM_UP_MS);
 	need_synchronized(p, RECOVERY_MS - WARM_UP_MS);
 }
@@ -242,10 +238,9 @@ static void exchange(struct play *p, lane_set nodes, int64_t count)
 }
 
 /* The node crashes during a tick, after its first save if it makes several. That timestamp counts as never issued. */
-static void crash_in_tick(struct play *p, lane_set nodes, int64_t n)
+static void crash_in_tick(struct play *p, lane_set nodes, int64_t)
 {
 	int node = lane_first(nodes);
-	(void)n;
 	bool can_tear = play_supports(p, EXACT_TIME, "the crash between two saves") && play_watch_saves(p, nodes);
 	tick(p, nodes, 5);
 	play_for(p, 30); /* the next tick advances the physical part, and resets the counter */
@@ -256,25 +251,22 @@ static void crash_in_tick(struct play *p, lane_set nodes, int64_t n)
 		play_tear(p, node);
 }
 
-static void tick_ahead(struct play *p, int64_t round)
+static void tick_ahead(struct play *p, int64_t)
 {
-	(void)round;
 	ahead(p, lane_bit(0), 0);
 	tick(p, lane_bit(0), 3);
 	play_for(p, 2);
 }
 
 /* Its timestamp counts as never issued. The timeout is short, so that the wall clock stays behind the last one. */
-static const struct op *begin_tick(struct play *p, int64_t round)
+static const struct op *begin_tick(struct play *p, int64_t)
 {
 	enum { TIMEOUT_MS = 30 };
-	(void)round;
 	return play_send_body(p, -1, 0, SLICE("{\"type\":\"tick\"}"), TIMEOUT_MS);
 }
 
-static void tick_behind(struct play *p, int64_t round)
+static void tick_behind(struct play *p, int64_t)
 {
-	(void)round;
 	behind(p, lane_bit(0), 0);
 	tick(p, lane_bit(0), 1);
 }
@@ -305,18 +297,16 @@ static void play_script(struct play *p)
 
 /* --- random workloads --- */
 
-static void next_reading(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_reading(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	op->data = arena_zero(play_arena(p), sizeof(struct clock_op));
 	buf_printf(body, "{\"type\":\"%s\"}", swarm_operation(p, rng, (const unsigned[]){ 2, 1 }, 2) ?
 		"read_time" : "bounds");
 }
 
-static void next_event(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_event(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	struct clock_op *c = op->data = arena_zero(play_arena(p), sizeof *c);
-	(void)arg;
 	if (swarm_operation(p, rng, (const unsigned[]){ 1, 2 }, 2))
 		c->given = pick_issued(p, rng);
 	buf_str(body, event_body(p, c->given));

@@ -11,8 +11,8 @@
 #include "stored_data.h"
 #include "suspects.h"
 
-#define SIM_EPOCH_MS INT64_C(1767225600000) /* stages/manual/protocol.md */
-#define READING_MAX (INT64_C(1) << 60)      /* differences of readings must not overflow */
+constexpr int64_t SIM_EPOCH_MS = INT64_C(1767225600000); /* stages/manual/protocol.md */
+constexpr int64_t READING_MAX = INT64_C(1) << 60;      /* differences of readings must not overflow */
 
 enum {
 	ROUNDING_MS = 5,           /* every clock reading is a whole number of milliseconds */
@@ -250,7 +250,7 @@ static void need_local_reply(struct play *p, const struct op *op)
 			.claims = { CLAIM(cause, "received a message"), CLAIM_WRONG(op->return_seq, "replied only then") });
 }
 
-static _Noreturn void fail_backwards(struct play *p, const struct op *a, const struct op *b)
+[[noreturn]] static void fail_backwards(struct play *p, const struct op *a, const struct op *b)
 {
 	(play_fail_ops)(p, OPS(a, b), (struct finding){ .rule = "time never goes backwards", .kind = FINDING_SAFETY,
 		.expected = "no reading below an earlier one of the same node",

@@ -396,12 +396,11 @@ static generator *const mixes[][GENERATORS_MAX + 1] = {
 		upgrade_or_email, to_avro, from_avro, from_other_avro, malformed, truncated, damaged, damaged },
 };
 
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	generator *const *mix = mixes[play_phase_number(p)];
 	unsigned weights[GENERATORS_MAX];
 	int n = 0;
-	(void)arg;
 	while (mix[n])
 		weights[n++] = 1;
 	struct request r = request_begin(p, rng, body);

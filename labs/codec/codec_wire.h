@@ -55,7 +55,7 @@ const char *hex_decode(struct arena *, const char *hex, struct slice *bytes);
 
 /* --- codec_samples.c: seeded data. `small` values keep the first verdicts of a test short --- */
 /* The lesson's bound on magnitudes, so that JavaScript's numbers are exact. */
-#define NUMBER_MAX ((INT64_C(1) << 51) - 1)
+constexpr int64_t NUMBER_MAX = (INT64_C(1) << 51) - 1;
 int64_t sample_number(struct rng *, bool is_signed, bool small);
 /* It may be empty. */
 struct slice sample_email(struct rng *);

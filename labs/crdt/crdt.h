@@ -67,7 +67,7 @@ void crdt_relay(struct play *, void (*update)(struct play *, int node, int step)
 
 /* The "value" of a reply; borrowed until the run ends. */
 const json_t *crdt_value(struct play *, const struct op *);
-_Noreturn void crdt_fail_format(struct play *, const struct op *, const char *expected_value);
+[[noreturn]] void crdt_fail_format(struct play *, const struct op *, const char *expected_value);
 #define crdt_fail_format(p, ...) crdt_fail_format(CHECK_HERE(p), __VA_ARGS__)
 /* "n1 returned [1,2] at 0.120 s" */
 const char *crdt_say_value(struct play *, const struct op *);

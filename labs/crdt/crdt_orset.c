@@ -24,9 +24,8 @@ static int64_t element_at(struct play *p, int64_t index)
 	return play_is_live(p) ? strtoll(live_text_at(p, index), NULL, 10) : edge_key(p, index);
 }
 
-void orset_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void orset_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	static const char *const types[] = { "add", "remove", "read" };
 	static const unsigned weights[] = { 3, 4, 3 };
 	int type = swarm_operation(p, rng, weights, ARRAY_LEN(weights));
@@ -94,7 +93,7 @@ static const struct op *certain_remove(const struct updates *u, size_t add, cons
 	return ended_before(proof, read) ? proof : NULL;
 }
 
-static _Noreturn void fail_undelivered(struct play *p, const struct op *add, const struct op *remove,
+[[noreturn]] static void fail_undelivered(struct play *p, const struct op *add, const struct op *remove,
 	const struct op *read)
 {
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "convergence: every add reaches every node", .kind = FINDING_LIVENESS,
@@ -192,7 +191,8 @@ static void need_no_32_bit_twin(struct play *p, const struct op *add, const stru
 }
 
 /* No remove that the read may reflect knew of the add, so any of them may have cancelled it. */
-static _Noreturn void fail_missing(struct play *p, const struct updates *u, const struct op *add, const struct op *read)
+[[noreturn]]
+static void fail_missing(struct play *p, const struct updates *u, const struct op *add, const struct op *read)
 {
 	need_no_32_bit_twin(p, add, read);
 	struct finding f = { .rule = "add wins: a remove cancels only the adds that its node has seen",
@@ -285,7 +285,7 @@ static bool lists(struct play *p, const struct op *read, int64_t element)
 }
 
 /* Two final reads disagree about an element that was both added and removed. */
-static _Noreturn void fail_diverged(struct play *p, const struct updates *u, const struct op *with,
+[[noreturn]] static void fail_diverged(struct play *p, const struct updates *u, const struct op *with,
 	const struct op *without)
 {
 	FAIL_OPS(p, OPS(with, without), .kind = FINDING_LIVENESS,

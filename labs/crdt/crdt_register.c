@@ -7,13 +7,12 @@
 #include "parts/edge_values.h"
 #include "swarm.h"
 
-#define UNWRITTEN INT64_MIN
+constexpr int64_t UNWRITTEN = INT64_MIN;
 enum { TIE_ROUNDS = 3 };
 
 /* Values are distinct and in no order, so that "the greatest value wins" fails. */
-static void next_write(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_write(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	struct crdt_run *run = PLAY_STATE(p, struct crdt_run);
 	op->value = ++run->updates + 10000 * rng_between(rng, 1, 9);
 	if (run->updates == 1 || (run->updates % 2 == 0 && swarm_option(p, "extreme values")))
@@ -78,7 +77,8 @@ static struct finding_claim claim_step(struct play *p, const struct op *op)
 }
 
 /* `old` NULL: the read returned null. */
-static _Noreturn void fail_replaced(struct play *p, const struct op *old, const struct op *newer, const struct op *read)
+[[noreturn]]
+static void fail_replaced(struct play *p, const struct op *old, const struct op *newer, const struct op *read)
 {
 	const char *hint = "can a merge replace a value with an older one? "
 		"Does it rank two writes the same way every time?";

@@ -153,7 +153,7 @@ const json_t *crdt_value(struct play *p, const struct op *op)
 	return json_get(play_answer(p, op), "value");
 }
 
-_Noreturn void (crdt_fail_format)(struct play *p, const struct op *op, const char *expected_value)
+[[noreturn]] void (crdt_fail_format)(struct play *p, const struct op *op, const char *expected_value)
 {
 	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = "reply format: the value fits the data type",
 		.kind = FINDING_OTHER, .expected = play_text(p, "\"value\" is %s", expected_value), .seen = say_answer(p, op),

@@ -12,9 +12,8 @@
 
 /* --- clients --- */
 
-void text_next_edit(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void text_next_edit(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	enum { INSERT, DELETE, READ };
 	static const unsigned weights[] = { 5, 3, 2 };
 	struct crdt_run *run = PLAY_STATE(p, struct crdt_run);
@@ -108,7 +107,7 @@ static const char *why_wrong_position(struct play *p, const struct op *op, bool 
 		"tombstones? Is a new word's ID higher than those of its siblings from all nodes?";
 }
 
-static _Noreturn void fail_position(struct play *p, const struct op *op, const char *expected)
+[[noreturn]] static void fail_position(struct play *p, const struct op *op, const char *expected)
 {
 	bool is_beyond = (size_t)op->key > json_array_size(crdt_value(p, op));
 	(play_fail_ops)(p, OPS(op), (struct finding){
@@ -167,7 +166,8 @@ static bool knew_of_delete(const struct text *t, const struct view *v, size_t wo
 	return false;
 }
 
-static _Noreturn void fail_unapplied_delete(struct play *p, const struct op *gone, const struct op *read, size_t word)
+[[noreturn]]
+static void fail_unapplied_delete(struct play *p, const struct op *gone, const struct op *read, size_t word)
 {
 	const char *from = play_node_name(p, gone->node), *to = play_node_name(p, read->node);
 	const char *hint = crdt_why_missing(p, gone, read, "what became of this word's tombstone at that node? Is a "
@@ -212,7 +212,7 @@ static bool may_be_deleted(struct text *t, const struct view *v, size_t word)
 	return false;
 }
 
-static _Noreturn void fail_lost(struct text *t, const struct view *v, size_t word)
+[[noreturn]] static void fail_lost(struct text *t, const struct view *v, size_t word)
 {
 	struct play *p = t->play;
 	const struct op *insert = t->insert[word];

@@ -190,9 +190,8 @@ static void begin_garbage(struct play *p)
 	mapped_pages(p);
 }
 
-static void define_again(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void define_again(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)op, (void)arg;
 	buf_str(body, rdd_definition(p, rdd_by_id(p, rng_between(rng, 1, 2))));
 }
 
@@ -550,13 +549,12 @@ static void begin_storm(struct play *p)
 	rdd_random_graph(p, STORM_RDDS);
 }
 
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
 	enum { COLLECT, CACHE, STAGES, DEFINE_AGAIN, KINDS };
 	static const char *const types[] = { "collect", "cache", "stages" };
 	int kind = swarm_operation(p, rng, (const unsigned[]){ 8, 2, 1, 1 }, KINDS);
 	const struct rdd *r = rdd_by_id(p, rng_between(rng, 1, STORM_RDDS));
-	(void)op, (void)arg;
 	if (kind == DEFINE_AGAIN)
 		buf_str(body, rdd_definition(p, r));
 	else

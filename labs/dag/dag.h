@@ -78,7 +78,7 @@ void need_no_reread(struct play *, const struct op *job, const struct event *rea
 	const char *hint);
 /* The page that the event asks for; -1 if it is no such request. */
 int64_t page_of(struct play *, const struct event *);
-#define ANY_READER (~(lane_set)0)
+constexpr lane_set ANY_READER = ~(lane_set)0;
 /* The first request for a page from this place in the trace on, by one of these nodes; NULL if there is none. */
 const struct event *first_read(struct play *, uint64_t from, lane_set readers);
 

@@ -163,28 +163,24 @@ static void crash_between_saves(struct play *p)
 
 enum { SWEPT_FILE = 5, SWEPT_NODE = 1 };
 
-static void leave_safe_mode(struct play *p, int64_t round)
+static void leave_safe_mode(struct play *p, int64_t)
 {
-	(void)round;
 	dfs_outlast_safe_mode(p);
 }
 
-static const struct op *begin_allocation(struct play *p, int64_t round)
+static const struct op *begin_allocation(struct play *p, int64_t)
 {
-	(void)round;
 	return play_send(p, 0, "%s", dfs_allocate_body(p, SWEPT_FILE, 0, false));
 }
 
-static void locate_swept_file(struct play *p, int64_t round)
+static void locate_swept_file(struct play *p, int64_t)
 {
 	lane_set nodes;
-	(void)round;
 	dfs_locate(p, SWEPT_FILE, 0, &nodes);
 }
 
-static void commit_swept_file(struct play *p, int64_t round)
+static void commit_swept_file(struct play *p, int64_t)
 {
-	(void)round;
 	dfs_commit(p, dfs_allocate(p, SWEPT_FILE, 0, false, DFS_DIGITS));
 }
 
@@ -195,25 +191,22 @@ static void crash_in_first_allocation(struct play *p)
 }
 
 /* Makes the latest allocation one whose pipeline has the node, if n1 ever chooses it. */
-static void allocate_on_swept_node(struct play *p, int64_t round)
+static void allocate_on_swept_node(struct play *p, int64_t)
 {
-	(void)round;
 	for (int i = 0; i < PLACEMENTS; i++)
 		if (dfs_pipeline(dfs_allocate(p, SWEPT_FILE, 0, false, DFS_DIGITS)) & lane_bit(SWEPT_NODE))
 			return;
 }
 
-static const struct op *begin_write(struct play *p, int64_t round)
+static const struct op *begin_write(struct play *p, int64_t)
 {
 	struct dfs_version *v = dfs_versions(p);
-	(void)round;
 	return v->write = play_send(p, v->pipeline[0], "%s", dfs_write_body(p, v));
 }
 
 /* The read may fail, but must not return other data. */
-static void read_at_swept_node(struct play *p, int64_t round)
+static void read_at_swept_node(struct play *p, int64_t)
 {
-	(void)round;
 	dfs_try_read(p, SWEPT_NODE, dfs_versions(p), lane_bit(SWEPT_NODE));
 }
 
@@ -654,10 +647,9 @@ static void corrupt_each_fragment(struct play *p)
 /* --- random workloads --- */
 
 /* One node loses digits at one moment, so every block keeps two sound copies. */
-static void corrupt_one_node(struct play *p, void *arg)
+static void corrupt_one_node(struct play *p, void *)
 {
 	int node = play_one(p, dfs_data_nodes(p));
-	(void)arg;
 	for (struct dfs_version *v = dfs_versions(p); v; v = v->older) {
 		if (!v->commit || strlen(v->data) / 2 < PATTERN_DIGITS)
 			continue;

@@ -344,7 +344,7 @@ struct dfs_version *dfs_check_locate(struct play *p, const struct op *op, int fi
 }
 
 /* Says which mistake produced the wrong data. */
-static _Noreturn void fail_read(struct play *p, const struct op *op, const struct dfs_version *v, const char *data)
+[[noreturn]] static void fail_read(struct play *p, const struct op *op, const struct dfs_version *v, const char *data)
 {
 	const char *node = play_node_name(p, op->node), *when = say_time(p, op->return_ns);
 	struct finding f = { .rule = "integrity: a read returns the data that was written", .kind = FINDING_SAFETY,
@@ -422,9 +422,8 @@ static void begin_task(struct play *p, struct op *op, struct rng *rng, struct bu
 		dfs_allocate_body(p, t->file, t->index, kind == PARITY));
 }
 
-void dfs_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void dfs_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	if (!op->before) {
 		begin_task(p, op, rng, body);
 		return;
@@ -468,10 +467,9 @@ void dfs_each(struct play *p, const struct op *op)
 }
 
 /* Some writers are slow to commit, so that a block report comes first. */
-int64_t dfs_again(struct play *p, struct op *op, void *arg)
+int64_t dfs_again(struct play *p, struct op *op, void *)
 {
 	const struct task *t = op->data;
-	(void)arg;
 	if (t->step == COMMIT && t->choice % 4 == 0 && swarm_option(p, "slow commits"))
 		return SLOW_COMMIT_MS;
 	return t->step == DONE ? -1 : 0;

@@ -407,9 +407,8 @@ static bool is_deleted(struct play *p, const struct dfs_version *v, const struct
 	return true;
 }
 
-bool dfs_has_no_stale_replicas(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
+bool dfs_has_no_stale_replicas(struct play *p, struct dfs_version *v, lane_set, struct finding *f)
 {
-	(void)listed;
 	for (const struct dfs_version *old = v->older; old; old = old->older)
 		if (old->file == v->file && old->index == v->index && dfs_is_committed(old) && !is_deleted(p, v, old, f))
 			return false;

@@ -23,15 +23,13 @@ static const struct call calls[] = {
 
 /* --- script words --- */
 
-static void agree(struct play *p, lane_set nodes, int64_t n)
+static void agree(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	election_need_agreement(p);
 }
 
-static void elect(struct play *p, lane_set nodes, int64_t n)
+static void elect(struct play *p, lane_set nodes, int64_t)
 {
-	(void)n;
 	for (; nodes; nodes &= nodes - 1)
 		play_need_answer(p, play_ask(p, lane_first(nodes), "{\"type\":\"elect\"}"));
 }
@@ -66,11 +64,10 @@ static const struct event *await_message(struct play *p, struct trigger t, int64
 
 /* Crashes a node as soon as it takes part in the election. If it was quick enough to win first, a node without failure
  * detection needs another `elect`. */
-static void ambush(struct play *p, lane_set node, int64_t n)
+static void ambush(struct play *p, lane_set node, int64_t)
 {
 	uint64_t since = trace_count(play_trace(p)), last;
 	int victim = lane_first(node);
-	(void)n;
 	const struct trigger challenge = { .kind = EVENT_SEND, .type = "election", .senders = node };
 	play_sometimes(p, await_message(p, challenge, AMBUSH_WAIT_MS) != NULL,
 		"a node crashes right after it sends an election message");
@@ -83,7 +80,7 @@ static void ambush(struct play *p, lane_set node, int64_t n)
 /* The leader crashes, and returns just too late to answer the next highest node. Both win, and the lower nodes get the
  * wrong announcement last. One trigger suits a leader that waits before it wins, and the other one that does not.
  * In the later rounds, the leader crashes again while the lower nodes still follow the deposed node, which is alive. */
-static void cross_announcements(struct play *p, lane_set nodes, int64_t n)
+static void cross_announcements(struct play *p, lane_set, int64_t)
 {
 	int top = play_nodes(p) - 1;
 	lane_set second = lane_bit(top - 1);
@@ -92,7 +89,6 @@ static void cross_announcements(struct play *p, lane_set nodes, int64_t n)
 	static const int64_t uptimes_ms[] = { 0 /* it stays up */, 150, 350, 550 };
 	bool crashes_again = play_supports(p, EXACT_TIME, "a crash after announcements have crossed");
 	size_t rounds = ARRAY_LEN(triggers) * (crashes_again ? ARRAY_LEN(uptimes_ms) : 1);
-	(void)nodes, (void)n;
 	election_set_latency(p, scene_all(p), scene_all(p), 1);
 	election_set_latency(p, second, second - 1, 9);
 	for (size_t i = 0; i < rounds; i++) {
@@ -115,10 +111,9 @@ static void cross_announcements(struct play *p, lane_set nodes, int64_t n)
 
 /* The highest node is down for a minute, and then returns and crashes many times. Nothing may expire or wear out, and
  * no timeout may keep growing. */
-static void flap(struct play *p, lane_set nodes, int64_t times)
+static void flap(struct play *p, lane_set, int64_t times)
 {
 	int top = play_nodes(p) - 1;
-	(void)nodes;
 	for (int64_t i = 0; i < times; i++) {
 		play_kill(p, top);
 		(i ? election_need_agreement : election_need_long_agreement)(p);
@@ -128,10 +123,9 @@ static void flap(struct play *p, lane_set nodes, int64_t times)
 }
 
 /* Many elections lose the node that would win. The timeout that notices this may not keep growing either. */
-static void interrupt_elections(struct play *p, lane_set nodes, int64_t times)
+static void interrupt_elections(struct play *p, lane_set, int64_t times)
 {
 	int top = play_nodes(p) - 1;
-	(void)nodes;
 	for (int64_t i = 0; i < times && top >= 2; i++) {
 		play_kill(p, top);
 		elect(p, lane_bit(top - 2), 0);
@@ -196,10 +190,9 @@ static void need_sent_by(struct play *p, const char *type, int node, uint64_t si
 }
 
 /* The nodes agree, so no election is in progress, and `elect` must start one at each node of the set. */
-static void need_full_elections(struct play *p, lane_set nodes, int64_t n)
+static void need_full_elections(struct play *p, lane_set nodes, int64_t)
 {
 	int top = play_nodes(p) - 1;
-	(void)n;
 	while (!(scene_here(p) & lane_bit(top)))
 		top--;
 	for (; nodes; nodes &= nodes - 1) {
@@ -234,12 +227,11 @@ static bool has_finished(struct play *p, int node, int top, uint64_t since)
 }
 
 /* A coordinator message ends a bully's election, so `elect` must start another even right afterwards. */
-static void need_next_election(struct play *p, lane_set nodes, int64_t n)
+static void need_next_election(struct play *p, lane_set nodes, int64_t)
 {
 	enum { GAP_MS = 50 };
 	int node = lane_first(nodes), top = play_nodes(p) - 1;
 	uint64_t since = trace_count(play_trace(p));
-	(void)n;
 	if (node == top || !play_is_up(p, top))
 		return;
 	elect(p, lane_bit(top), 0);
@@ -270,12 +262,11 @@ static uint64_t first_token_beyond(struct play *p, uint64_t since, int most)
 }
 
 /* One election from the lowest node, which is the worst case for both algorithms. */
-static void count_messages(struct play *p, lane_set nodes, int64_t n)
+static void count_messages(struct play *p, lane_set, int64_t)
 {
 	int top = lane_set_count(scene_here(p)) - 1;
 	double size = play_nodes(p), bounded = play_supports(p, EXACT_TIME, "the limit on messages");
 	uint64_t last;
-	(void)nodes, (void)n;
 	play_cost_begins(p);
 	const struct op *request = play_ask(p, 0, "{\"type\":\"elect\"}");
 	play_need_answer(p, request);
@@ -313,9 +304,8 @@ static void play_script(struct play *p)
 
 /* --- random workloads --- */
 
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)op, (void)arg;
 	buf_printf(body, "{\"type\":\"%s\"}", swarm_operation(p, rng, (const unsigned[]){ 9, 1 }, 2) ? "elect" : "leader");
 }
 

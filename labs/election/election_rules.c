@@ -446,7 +446,7 @@ static const char *say_dissent(struct play *p, const struct op *dissent)
 	return leader < 0 ? "names no leader" : play_text(p, "names %s", play_node_name(p, leader));
 }
 
-static _Noreturn void fail_agreement(struct play *p, int top, const struct op *dissent)
+[[noreturn]] static void fail_agreement(struct play *p, int top, const struct op *dissent)
 {
 	uint64_t cause = state(p)->disturbed, last;
 	election_count_sent(p, "election", scene_all(p), 0, &last);

@@ -49,7 +49,7 @@ static bool may_retry(struct play *p, int64_t since_ms)
 	return true;
 }
 
-static _Noreturn void fail_liveness(struct play *p, struct finding f)
+[[noreturn]] static void fail_liveness(struct play *p, struct finding f)
 {
 	need_etcd_safety(p);
 	if (play_is_partial(p) && !play_test(p)->day.weather)
@@ -60,7 +60,7 @@ static _Noreturn void fail_liveness(struct play *p, struct finding f)
 #define fail_liveness(p, ...) fail_liveness(CHECK_HERE(p), __VA_ARGS__)
 
 /* For a lease that was lost without a fault. */
-static _Noreturn void fail_stability(struct play *p, struct finding f)
+[[noreturn]] static void fail_stability(struct play *p, struct finding f)
 {
 	need_etcd_safety(p);
 	if (!play_time_is_exact(p))
@@ -474,7 +474,7 @@ static void isolate_worker(struct play *p)
 
 /* --- configuration --- */
 
-static _Noreturn void fail_stale(struct play *p, const struct op *op, int64_t ms, const char *hint)
+[[noreturn]] static void fail_stale(struct play *p, const struct op *op, int64_t ms, const char *hint)
 {
 	(fail_liveness)(p, (struct finding){ .rule = "every cache gets every change", .kind = FINDING_OTHER,
 		.expected = play_text(p, "%s within %s", config_latest(p), say_duration_ms(p, ms)), .seen = say_answer(p, op),
@@ -684,7 +684,7 @@ static const json_t *election_key(struct play *p)
 	return json_array_get(json_get(etcd_ask(p, "kv/range", request), "kvs"), 0);
 }
 
-static _Noreturn void fail_no_leader(struct play *p, int former, const char *hint)
+[[noreturn]] static void fail_no_leader(struct play *p, int former, const char *hint)
 {
 	const json_t *key = election_key(p);
 	const char *value = key ? etcd_text(p, key, "value") : "", *state = "/election/ is empty";
@@ -1186,13 +1186,12 @@ static void begin_storm(struct play *p)
 		link_faults_start(p, etcd_lane(p), TTL_MS);
 }
 
-static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	static const unsigned weights[] = { 2, 1, 1, 4 };
 	const char *const bodies[] = { discover_body(p, services[rng_below(rng, ARRAY_LEN(services))].name),
 		"{\"type\":\"config\"}", "{\"type\":\"leader\"}", NULL };
 	const char *fixed = bodies[swarm_operation(p, rng, weights, (int)ARRAY_LEN(weights))];
-	(void)arg;
 	buf_str(body, fixed ? fixed : publish_body(p, op->node));
 }
 

@@ -212,9 +212,8 @@ bool config_is_changing(struct play *p)
 	return observer_of(p)->changing;
 }
 
-static bool is_unchanging(struct play *p, void *arg)
+static bool is_unchanging(struct play *p, void *)
 {
-	(void)arg;
 	return !config_is_changing(p);
 }
 

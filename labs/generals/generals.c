@@ -227,9 +227,8 @@ static void play_staggered_or_storm(struct play *p)
 		play_storm(p);
 }
 
-static void next_campaign(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_campaign(struct play *p, struct op *, struct rng *, struct buf *body, void *)
 {
-	(void)op, (void)rng, (void)arg;
 	buf_printf(body, "{\"type\":\"agree\",\"id\":%zu,\"commander\":\"n1\",\"faults\":0,\"sign\":false," ATTACK "}",
 		100 + history_count(play_history(p)));
 }

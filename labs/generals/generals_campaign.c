@@ -379,7 +379,7 @@ static const char *say_traitors(struct play *p)
 	return names;
 }
 
-static _Noreturn void fail_validity(const struct evidence *v, int node)
+[[noreturn]] static void fail_validity(const struct evidence *v, int node)
 {
 	const struct campaign *c = v->c;
 	struct deviation why = deviation_of(v, node);
@@ -389,7 +389,7 @@ static _Noreturn void fail_validity(const struct evidence *v, int node)
 }
 
 /* The verdict names last the node whose decision does not follow from its orders. */
-static _Noreturn void fail_agreement(const struct evidence *v, int first, int second)
+[[noreturn]] static void fail_agreement(const struct evidence *v, int first, int second)
 {
 	struct deviation why = deviation_of(v, first);
 	int wrong = why.rule || why.claim.says ? first : second, other = wrong == first ? second : first;
@@ -453,7 +453,7 @@ static struct finding_claim claim_relayed(struct play *p, const struct told *tol
 }
 
 /* The evidence includes the order that the sender had to relay, and one that it has relayed instead. */
-static _Noreturn void fail_relay(const struct evidence *v, int path, int sender, int node, bool attack)
+[[noreturn]] static void fail_relay(const struct evidence *v, int path, int sender, int node, bool attack)
 {
 	struct play *p = v->p;
 	int received = path / PATH_BASE;
@@ -501,7 +501,7 @@ static void need_relays_after_reply(const struct evidence *v, int sender)
 	}
 }
 
-static _Noreturn void fail_majority(const struct evidence *v, int node, int lead)
+[[noreturn]] static void fail_majority(const struct evidence *v, int node, int lead)
 {
 	const struct campaign *c = v->c;
 	struct deviation why = deviation_of(v, node);

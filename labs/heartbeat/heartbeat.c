@@ -20,15 +20,13 @@
 
 enum { REPLY_MS = 5000 };
 
-static void next_suspects(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_suspects(struct play *, struct op *, struct rng *, struct buf *body, void *)
 {
-	(void)p, (void)op, (void)rng, (void)arg;
 	buf_str(body, SUSPECTS);
 }
 
-static void next_phi(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_phi(struct play *, struct op *, struct rng *, struct buf *body, void *)
 {
-	(void)p, (void)op, (void)rng, (void)arg;
 	buf_str(body, PHI);
 }
 
@@ -40,10 +38,9 @@ static void print_suspects(const struct op *op, struct buf *body)
 		buf_str(body, SUSPECTS);
 }
 
-static void next_threshold(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_threshold(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	static const int64_t reported[] = { 1, 3, 0 };
-	(void)arg;
 	op->key = play_test(p)->storms ? rng_between(rng, 0, THRESHOLD_MAX) : reported[rng_below(rng, ARRAY_LEN(reported))];
 	print_suspects(op, body);
 }
@@ -61,9 +58,8 @@ static void next_either(struct play *p, struct op *op, struct rng *rng, struct b
 }
 
 /* Each `phi` is followed immediately by `suspects`, with the threshold in its `extra`. The replies must agree. */
-static int64_t follow_phi(struct play *p, struct op *op, void *arg)
+static int64_t follow_phi(struct play *, struct op *op, void *)
 {
-	(void)p, (void)arg;
 	return op->status == OP_OK && op_is(op, "phi") ? 0 : -1;
 }
 

@@ -56,7 +56,7 @@ int64_t hotstuff_view_in(const struct event *e, const char *key)
 	return field_int_or(field_value(e->text, key), "view", 0);
 }
 
-static _Noreturn void fail_message(struct play *p, const struct wording *as, const struct event *e, struct facts f)
+[[noreturn]] static void fail_message(struct play *p, const struct wording *as, const struct event *e, struct facts f)
 {
 	f.at[0] = e->seq;
 	f.n[0] = bft_int(e, "view");
@@ -81,7 +81,7 @@ static const struct event *source_of_invalid_qc(struct play *p, const struct eve
 	return NULL;
 }
 
-static _Noreturn void fail_invalid_qc(struct play *p, const struct event *e, int64_t view, int valid)
+[[noreturn]] static void fail_invalid_qc(struct play *p, const struct event *e, int64_t view, int valid)
 {
 	const struct event *source = source_of_invalid_qc(p, e, view);
 	int rule = RULE_COLLECTING;

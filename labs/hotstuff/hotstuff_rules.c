@@ -133,7 +133,8 @@ static void commit_if_three_chain(struct play *p, struct tree *t, const struct t
 		b->committed = true;
 }
 
-static _Noreturn void fail_vote(struct play *p, const struct tree *t, const struct wording *as, const struct event *e,
+[[noreturn]]
+static void fail_vote(struct play *p, const struct tree *t, const struct wording *as, const struct event *e,
 	const struct tree_block *b, int64_t other_view, uint64_t earlier)
 {
 	(generated_fail_as)(p, t->history, as, (struct facts){

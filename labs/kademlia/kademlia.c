@@ -53,9 +53,8 @@ static void join(struct play *p, lane_set nodes, int64_t count)
 		join_via(p, lane_first(nodes), kad_overlay(p)->members);
 }
 
-static void crash_some(struct play *p, lane_set nodes, int64_t count)
+static void crash_some(struct play *p, lane_set, int64_t count)
 {
-	(void)nodes;
 	while (count-- > 0)
 		kad_crash(p, play_one(p, kad_overlay(p)->members));
 }
@@ -106,9 +105,8 @@ static int inspect_members(struct play *p)
 	return total;
 }
 
-static void check_tables(struct play *p, lane_set nodes, int64_t n)
+static void check_tables(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	play_measure(p, "average contacts per node",
 		(double)inspect_members(p) / lane_set_count(kad_overlay(p)->members), "", NULL);
 }
@@ -258,18 +256,16 @@ static void evict_oldest(struct play *p)
 
 /* --- lookups and values --- */
 
-static void lookups(struct play *p, lane_set nodes, int64_t count)
+static void lookups(struct play *p, lane_set, int64_t count)
 {
-	(void)nodes;
 	inspect_members(p);
 	kad_need_lookups(p, (int)count);
 	inspect_members(p);
 }
 
 /* Nodes join one by one, and each looks up a key while there are fewer than k. */
-static void start_small(struct play *p, lane_set nodes, int64_t n)
+static void start_small(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	for (int node = 0; node < KAD_K - 1; node++) {
 		join(p, scene_all(p), 1);
 		kad_check_lookup(p, kad_ask(p, node,
@@ -277,68 +273,59 @@ static void start_small(struct play *p, lane_set nodes, int64_t n)
 	}
 }
 
-static void put_keys(struct play *p, lane_set nodes, int64_t count)
+static void put_keys(struct play *p, lane_set, int64_t count)
 {
-	(void)nodes;
 	kad_need_puts(p, (int)count);
 }
 
-static void put_again(struct play *p, lane_set nodes, int64_t n)
+static void put_again(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	kad_need_second_put(p);
 }
 
-static void get_after_miss(struct play *p, lane_set nodes, int64_t n)
+static void get_after_miss(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	kad_need_get_after_miss(p);
 }
 
-static void put_bulk(struct play *p, lane_set nodes, int64_t count)
+static void put_bulk(struct play *p, lane_set, int64_t count)
 {
-	(void)nodes;
 	kad_need_bulk_puts(p, (int)count);
 }
 
-static void concurrent_lookups(struct play *p, lane_set nodes, int64_t count)
+static void concurrent_lookups(struct play *p, lane_set, int64_t count)
 {
-	(void)nodes;
 	kad_need_concurrent_lookups(p, (int)count);
 }
 
 /* Neither values nor live contacts may expire. */
-static void idle(struct play *p, lane_set nodes, int64_t ms)
+static void idle(struct play *p, lane_set, int64_t ms)
 {
-	(void)nodes;
 	if (play_supports(p, EXACT_TIME, "a long wait without requests"))
 		play_for(p, ms);
 }
 
-static void get_keys(struct play *p, lane_set nodes, int64_t n)
+static void get_keys(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	kad_need_gets(p);
 }
 
 /* Crashes the closest holders of the first key. */
-static void crash_holders(struct play *p, lane_set nodes, int64_t count)
+static void crash_holders(struct play *p, lane_set, int64_t count)
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set holders[KAD_MAX_KEYS];
-	(void)nodes;
 	kad_find_holders(p, holders);
 	while (count-- > 0 && (holders[0] & o->members))
 		kad_crash(p, kad_closest(p, holders[0] & o->members, o->key[0]));
 }
 
 /* Waits until every key has k copies again. With `busy`, clients keep reading the first key. */
-static void await_repair(struct play *p, lane_set nodes, int64_t busy)
+static void await_repair(struct play *p, lane_set, int64_t busy)
 {
 	lane_set holders[KAD_MAX_KEYS] = { 0 };
 	const struct overlay *o = kad_overlay(p);
 	int weak = 0, limit_ms = REPAIR_MS + o->bulk_keys * BULK_REPAIR_MS;
-	(void)nodes;
 	for (int waited_ms = 0; waited_ms < limit_ms; waited_ms += POLL_MS) {
 		if (busy && play_supports(p, EXACT_TIME, "reads during a repair"))
 			kad_get_everywhere(p);
@@ -385,11 +372,10 @@ static void join_next_to(struct play *p, int key)
 
 /* The key is in the half of the ID space that has more members. The other half's buckets are then too full to take
  * the newcomers that hold it, so a get from there needs a second hop. */
-static void get_from_afar(struct play *p, lane_set nodes, int64_t n)
+static void get_from_afar(struct play *p, lane_set nodes, int64_t)
 {
 	const struct overlay *o = kad_overlay(p);
 	int key = (int)rng_below(play_rng(p), KAD_IDS), in_its_half = 0;
-	(void)n;
 	for (nodes = o->members; nodes; nodes &= nodes - 1)
 		in_its_half += (o->id[lane_first(nodes)] ^ key) < KAD_IDS / 2;
 	if (2 * in_its_half < lane_set_count(o->members))
@@ -399,12 +385,11 @@ static void get_from_afar(struct play *p, lane_set nodes, int64_t n)
 }
 
 /* The first of the nodes that join next to the first key must get it. */
-static void join_near_key(struct play *p, lane_set nodes, int64_t n)
+static void join_near_key(struct play *p, lane_set, int64_t)
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set holders[KAD_MAX_KEYS] = { 0 };
 	int first = lane_first(scene_all(p) & ~o->members);
-	(void)nodes, (void)n;
 	join_next_to(p, o->key[0]);
 	for (int waited_ms = 0; !(holders[0] & lane_bit(first)); waited_ms += POLL_MS) {
 		if (waited_ms >= REPAIR_MS)
@@ -460,9 +445,8 @@ static void repeat_get(struct play *p, struct op *op, struct buf *body)
 }
 
 /* A get of a stored key has its remaining attempts in `extra`. */
-static int64_t retry_get(struct play *p, struct op *op, void *arg)
+static int64_t retry_get(struct play *p, struct op *op, void *)
 {
-	(void)arg;
 	if (!op->extra || op->status != OP_FAILED || op->code != ERROR_NO_KEY ||
 		!play_supports(p, EXACT_TIME, "the check that gets succeed during churn"))
 		return -1;
@@ -478,7 +462,7 @@ static int64_t retry_get(struct play *p, struct op *op, void *arg)
 }
 
 /* A narrow range of keys puts all values on the same few nodes. */
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	enum { GET, PUT, LOOKUP, INSPECT, OPERATIONS };
 	const struct overlay *o = kad_overlay(p);
@@ -489,7 +473,6 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	int operation = swarm_operation(p, rng, (const unsigned[]){ 4, 1, 3, 1 }, OPERATIONS);
 	int key = (int)rng_below(rng, (uint64_t)swarm_range(p, "keys", 8, KAD_IDS, KAD_IDS));
 	uint64_t choice = rng_next(rng);
-	(void)arg;
 	op->node = kad_closest(p, o->members, (int)rng_below(rng, KAD_IDS));
 	if (operation == GET && o->keys_n && choice % 4) {
 		op->key = key = o->key[choice / 4 % (unsigned)o->keys_n];
@@ -518,9 +501,8 @@ static void check_reply(struct play *p, const struct op *op)
 		kad_check_access(p, op);
 }
 
-static void on_request_done(struct play *p, struct op *op, void *arg)
+static void on_request_done(struct play *p, struct op *op, void *)
 {
-	(void)arg;
 	check_reply(p, op);
 }
 

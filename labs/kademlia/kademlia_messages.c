@@ -18,7 +18,8 @@ static bool is_id_of(struct play *p, struct slice value, int node)
 /* --- replies to find_node --- */
 
 /* The reply is wrong about `node`, in the way that the claim says. */
-static _Noreturn void fail_reply(struct play *p, const struct event *reply, int lesson_rule, int node, const char *says,
+[[noreturn]]
+static void fail_reply(struct play *p, const struct event *reply, int lesson_rule, int node, const char *says,
 	const char *rule, const char *expected, const char *hint)
 {
 	(play_fail)(p, &(struct finding){

@@ -97,7 +97,7 @@ int kad_key_index(const struct overlay *, int64_t key);
 /* Records an acknowledged put, and checks that a get returns only what was put. */
 void kad_check_access(struct play *, const struct op *);
 /* The get has returned a value that was not put. */
-_Noreturn void kad_fail_get(struct play *, const struct op *, bool was_put, int64_t value);
+[[noreturn]] void kad_fail_get(struct play *, const struct op *, bool was_put, int64_t value);
 #define kad_fail_get(p, ...) kad_fail_get(CHECK_HERE(p), __VA_ARGS__)
 /* Asks all members. holders[i] gets those that store key[i]. A key without holders fails the test. */
 void kad_find_holders(struct play *, lane_set holders[KAD_MAX_KEYS]);

@@ -41,7 +41,7 @@ int kad_key_index(const struct overlay *o, int64_t key)
 	return -1;
 }
 
-_Noreturn void (kad_fail_get)(struct play *p, const struct op *op, bool was_put, int64_t value)
+[[noreturn]] void (kad_fail_get)(struct play *p, const struct op *op, bool was_put, int64_t value)
 {
 	int key = key_of(p, op);
 	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = "validity: get returns the value that was put",

@@ -594,22 +594,19 @@ static void restart_without_leader(struct play *p, int leader)
 	play_start(p, other(p, leader, 1));
 }
 
-static const struct op *send_briefly(struct play *p, int64_t round)
+static const struct op *send_briefly(struct play *p, int64_t)
 {
 	enum { FETCH_MS = 300 };
-	(void)round;
 	return start_send(p, isr_await_leader(p).leader, new_message(p), FETCH_MS);
 }
 
-static void await_full_isr(struct play *p, int64_t round)
+static void await_full_isr(struct play *p, int64_t)
 {
-	(void)round;
 	isr_await_all(p);
 }
 
-static void send_after_restart(struct play *p, int64_t round)
+static void send_after_restart(struct play *p, int64_t)
 {
-	(void)round;
 	need_send(p, isr_await_leader(p).leader, NULL, &if_restarted);
 }
 

@@ -46,7 +46,7 @@ static int broker_named(struct play *p, const json_t *name)
 	return i;
 }
 
-static _Noreturn void fail_write(struct play *p, const struct event *e, const char *expected, const char *hint)
+[[noreturn]] static void fail_write(struct play *p, const struct event *e, const char *expected, const char *hint)
 {
 	(play_fail)(p, &(struct finding){ .rule = "lin-kv holds only the partition's metadata", .expected = expected,
 		.kind = FINDING_OTHER, .seen = play_text(p, "%s sent %s to %s", play_node_name(p, e->src),
@@ -113,7 +113,7 @@ static bool replay(struct play *p, struct store *s, const struct event *e)
 	return true;
 }
 
-static _Noreturn void fail_repeatable(struct play *p, const struct event *e, uint64_t earlier, const char *says,
+[[noreturn]] static void fail_repeatable(struct play *p, const struct event *e, uint64_t earlier, const char *says,
 	const char *problem)
 {
 	(play_fail)(p, &(struct finding){ .rule = "the metadata changes only by cas, and never repeats", .source = design,

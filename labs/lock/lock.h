@@ -86,7 +86,7 @@ void lock_monitor_stop(struct play *);
 void need_held_answered(struct play *, int node);
 
 /* Fails a test on a property that depends on time. */
-_Noreturn void lock_fail_liveness(struct play *, struct finding);
+[[noreturn]] void lock_fail_liveness(struct play *, struct finding);
 #define lock_fail_liveness(p, ...) lock_fail_liveness(CHECK_HERE(p), __VA_ARGS__)
 /* In these checks, `rule` is the lesson's rule that a failure breaks.
  * The znode is there now. In real time a busy machine can expire a session, so its absence gives no verdict. */

@@ -155,7 +155,7 @@ void lock_monitor_stop(struct play *p)
 
 /* --- liveness --- */
 
-_Noreturn void (lock_fail_liveness)(struct play *p, struct finding f)
+[[noreturn]] void (lock_fail_liveness)(struct play *p, struct finding f)
 {
 	need_lock_safety(p);
 	if (play_is_partial(p) && !play_test(p)->day.weather)
@@ -276,7 +276,7 @@ static const struct op *last_change(struct play *p, const struct znode *z)
 	return last;
 }
 
-static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64_t ms, int rule, const char *hint)
+[[noreturn]] static void fail_not_held(struct play *p, const struct znode *z, int64_t ms, int rule, const char *hint)
 {
 	const struct op *last = last_change(p, z);
 	int64_t told = last ? json_get_int(play_answer(p, last), "token", z->token) : z->token;
@@ -440,14 +440,12 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	buf_printf(body, "{\"type\":\"write\",\"lock\":\"%s\",\"token\":%lld}", LOCK_NAMES[lock], (long long)op->value);
 }
 
-void lock_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void lock_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	next(p, op, rng, body, WRITE);
 }
 
-void lock_next_with_writes(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void lock_next_with_writes(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	next(p, op, rng, body, OPERATIONS);
 }

@@ -116,7 +116,7 @@ static const char *say_znode(struct play *p, const struct znode *z)
 		name_of(p, z->lock));
 }
 
-static _Noreturn void fail_token(struct checker *c, const struct record *old, const struct znode *z,
+[[noreturn]] static void fail_token(struct checker *c, const struct record *old, const struct znode *z,
 	const struct op *op)
 {
 	struct play *p = c->play;
@@ -215,7 +215,7 @@ static bool may_be_recreated(struct checker *c, const struct record *r, const st
 	return false;
 }
 
-static _Noreturn void fail_returned(struct checker *c, const struct record *r, const struct op *op)
+[[noreturn]] static void fail_returned(struct checker *c, const struct record *r, const struct op *op)
 {
 	struct play *p = c->play;
 	uint64_t kill = blamed_crash(p, lane_bit(LOCK_SERVER), r->deleted->call_seq, op->return_seq);
@@ -497,9 +497,8 @@ void lock_live_request(struct play *p, struct op *op)
 }
 
 /* A refused write proves nothing, because an earlier one may have had a token that no node holds. */
-void lock_live_ended(struct play *p, struct op *op)
+void lock_live_ended(struct play *, struct op *op)
 {
-	(void)p;
 	bool is_for_server = op_is(op, "znodes") || op_is(op, "write");
 	if (is_for_server != (op->node == LOCK_SERVER) || op->status == OP_FAILED)
 		op->status = OP_MAYBE;

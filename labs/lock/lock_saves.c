@@ -13,9 +13,8 @@ static struct op *send_write(struct play *p, int64_t token)
 	return op;
 }
 
-static const struct op *begin_write(struct play *p, int64_t round)
+static const struct op *begin_write(struct play *p, int64_t)
 {
-	(void)round;
 	return send_write(p, FIRST_TOKEN + (int64_t)history_count(play_history(p)));
 }
 
@@ -25,9 +24,8 @@ static void write_higher_token(struct play *p, int64_t round)
 }
 
 /* A server may refuse tokens that it has never issued. Then no write has succeeded, and there is nothing to check. */
-static void need_fence(struct play *p, int64_t round)
+static void need_fence(struct play *p, int64_t)
 {
-	(void)round;
 	const struct op *highest = NULL;
 	FOR_OPS(op, p, "write")
 		if (op->status == OP_OK && op->extra >= FIRST_TOKEN)

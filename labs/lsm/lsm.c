@@ -197,9 +197,8 @@ static bool crash_during(struct play *p, const struct op *op, int point, enum cr
 	return is_open;
 }
 
-static void verify_rows(struct play *p, int64_t round)
+static void verify_rows(struct play *p, int64_t)
 {
-	(void)round;
 	scan_all(p);
 }
 
@@ -213,10 +212,9 @@ static void sweep(struct play *p, const char *name, struct crash_sweep s)
 }
 
 /* No other request uses these keys, so a later write cannot hide the loss of one. */
-static void put_fresh_key(struct play *p, int64_t round)
+static void put_fresh_key(struct play *p, int64_t)
 {
 	enum { FIRST_FRESH_KEY = 1000 };
-	(void)round;
 	put(p, FIRST_FRESH_KEY + (int64_t)history_count(play_history(p)));
 }
 
@@ -775,9 +773,8 @@ static bool may_crash(struct play *p, int node)
 	return play_is_up(p, node) && history_count(h) > 0 && strcmp(history_at(h, history_count(h) - 1)->f, "scan") != 0;
 }
 
-static void lose_power(struct play *p, int node)
+static void lose_power(struct play *p, int)
 {
-	(void)node;
 	crash(p, DAMAGE_DROP);
 }
 
@@ -879,11 +876,10 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
-static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_of_load(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
 	enum { LOAD_KEYS = 32 };
 	int key = (int)rng_below(rng, LOAD_KEYS), dice = (int)rng_below(rng, 10);
-	(void)op, (void)arg;
 	if (dice < 4)
 		buf_printf(body, "{\"type\":\"put\",\"key\":%d,\"value\":\"v%zu\"}", key, history_count(play_history(p)));
 	else if (dice < 9)

@@ -321,7 +321,7 @@ static struct finding_claim claim_interruption(struct play *p, const struct op *
 	return (struct finding_claim)CLAIM(later ? later->call_seq : 0, later ? play_text(p, "began a %s", later->f) : "");
 }
 
-static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const struct op *write)
+[[noreturn]] static void fail_stale(struct play *p, struct wrong_read read, const struct op *write)
 {
 	struct interval since = interval_since(p, write);
 	const char *text = lsm_value(write), *hint = hint_for(p, write, since);
@@ -358,7 +358,7 @@ static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const s
 			claim_write_of(p, read.source), claim_rewrite(p, write, read.op), read.claim });
 }
 
-static _Noreturn void fail_undone(struct play *p, struct wrong_read read, const struct op *write)
+[[noreturn]] static void fail_undone(struct play *p, struct wrong_read read, const struct op *write)
 {
 	const struct op *earlier = write_of(write)->read;
 	const char *text = lsm_value(write);
@@ -438,7 +438,7 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 
 /* --- replies --- */
 
-static _Noreturn void fail_scan(struct play *p, const struct op *scan, const char *what, const char *hint)
+[[noreturn]] static void fail_scan(struct play *p, const struct op *scan, const char *what, const char *hint)
 {
 	(play_fail_ops)(p, OPS(scan), (struct finding){ .rule = "A scan returns its range in order", .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s %s", play_node_name(p, scan->node), what),

@@ -207,15 +207,13 @@ static const struct op *begin_vote(struct play *p, int64_t round)
 	return send_to_acceptor(p, UNUSED_ACCEPTOR, next_ballot(p), round % 2 ? "fig" : "lime", REJECT_MS);
 }
 
-static void ask_for_report(struct play *p, int64_t round)
+static void ask_for_report(struct play *p, int64_t)
 {
-	(void)round;
 	ask_acceptor(p, UNUSED_ACCEPTOR, next_ballot(p), NULL, REJECT_MS);
 }
 
-static void vote_again(struct play *p, int64_t round)
+static void vote_again(struct play *p, int64_t)
 {
-	(void)round;
 	ask_acceptor(p, UNUSED_ACCEPTOR, next_ballot(p), "apple", REJECT_MS);
 }
 
@@ -532,9 +530,8 @@ static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct
 }
 
 /* A proposer never gives up, so the only reply is propose_ok. */
-static void check_proposal(struct play *p, struct op *op, void *unused)
+static void check_proposal(struct play *p, struct op *op, void *)
 {
-	(void)unused;
 	if (op->answer.n)
 		need_decision(p, op);
 }
@@ -614,9 +611,8 @@ static bool returns_second_copy(struct play *p, const struct event *reply)
 	return false;
 }
 
-static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
+static const char *why_stale(struct play *p, const struct op *answer, const struct op *, bool)
 {
-	(void)write, (void)lost;
 	const char *name = play_node_name(p, answer->node);
 	const struct event *reply = trace_at(play_trace(p), answer->return_seq);
 	if (returns_second_copy(p, reply))
@@ -630,9 +626,8 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 		"lost", name);
 }
 
-static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)
+static int narrower_rule(struct play *p, const char *property, uint64_t, const struct event *wrong)
 {
-	(void)since;
 	if (strcmp(property, PROPERTY_PROGRESS) == 0)
 		return paxos_first_gap(paxos_of(p)) ? RULE_GAPS : 0;
 	if (strcmp(property, PROPERTY_FRESH_READS) != 0 || kv_is_deposed(p, wrong, "accept", "ballot"))
@@ -657,11 +652,10 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 	return paxos_takeover_hint(p, crash, trace_count(play_trace(p)));
 }
 
-static void benchmark_commits(struct play *p, lane_set node, int64_t n)
+static void benchmark_commits(struct play *p, lane_set node, int64_t)
 {
 	uint64_t before = paxos_of(p)->prepares;
 	struct counted_messages counted = { .since_ns = play_now(p), .type = "prepare" };
-	(void)n;
 	kv_benchmark_commits(p, lane_first(node));
 	need_few_messages(p, counted, "prepare messages per commit",
 		(double)(paxos_of(p)->prepares - before) / KV_BENCHMARK_WRITES, 1,
@@ -669,10 +663,9 @@ static void benchmark_commits(struct play *p, lane_set node, int64_t n)
 }
 
 /* The accepts for one write are lost, and those for the next one arrive. Neither client retries. */
-static void make_gap(struct play *p, lane_set node, int64_t n)
+static void make_gap(struct play *p, lane_set node, int64_t)
 {
 	enum { DELAY_MS = 2, BATCH_MS = 50 };
-	(void)n;
 	for (int i = 0; i < 2; i++) {
 		struct kv_client *c = kv_client_new(p, kv_of(p), node);
 		struct kv_op *o = kv_write(p, c, 0);
@@ -717,11 +710,10 @@ static bool try_choosing_twice(struct play *p, lane_set old)
 }
 
 /* Competing ballots can take the first copy's slot. A write settles who leads before the next attempt. */
-static void choose_twice(struct play *p, lane_set old, int64_t n)
+static void choose_twice(struct play *p, lane_set old, int64_t)
 {
 	enum { ATTEMPTS = 3 };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
-	(void)n;
 	for (int i = 1; !try_choosing_twice(p, old) && i < ATTEMPTS && play_time_is_exact(p); i++, old = leader(p))
 		kv_need(p, c, kv_write(p, c, 0));
 }
@@ -736,12 +728,11 @@ static void read_first_at(struct play *p, lane_set node, int64_t key)
 
 /* An isolated leader votes for a value that loses its slot. It later learns the winner, and leads again. A restarted
  * node then learns the log from it, and serves a read of the winner's key. */
-static void outvote(struct play *p, lane_set old, int64_t n)
+static void outvote(struct play *p, lane_set old, int64_t)
 {
 	enum { KEY = 2 };
 	struct kv_client *c = kv_client_new(p, kv_of(p), old);
 	struct kv_op *o = kv_write(p, c, 1);
-	(void)n;
 	scene_alone(p, old);
 	kv_try(p, o, lane_first(old));
 	kv_let_go(c, o);
@@ -760,10 +751,9 @@ static void outvote(struct play *p, lane_set old, int64_t n)
 
 /* One node misses a long run of slots, and is then needed for a majority. After a restart of all nodes, the promises
  * must report the whole log. Each step takes many messages, so pauses keep them below the limit for one second. */
-static void build_long_log(struct play *p, lane_set old, int64_t n)
+static void build_long_log(struct play *p, lane_set old, int64_t)
 {
 	enum { PAUSE_MS = 1000 };
-	(void)n;
 	int lagging = play_one(p, scene_all(p) & ~old);
 	scene_alone(p, lane_bit(lagging));
 	struct kv_crowd *crowd = kv_crowd_write(p);
@@ -795,9 +785,8 @@ static bool has_decree(struct play *p)
 	return swarm_option(p, "decree");
 }
 
-static void storm(struct play *p, lane_set set, int64_t n)
+static void storm(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	if (has_decree(p))
 		propose_during_storm(p);
 	kv_storm(p, STORM_MS, current_leader);
@@ -953,9 +942,8 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
-static void next_live_proposal(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_live_proposal(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	next_proposal(p, op, rng, body, &(size_t){ history_count(play_history(p)) });
 }
 

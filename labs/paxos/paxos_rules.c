@@ -172,7 +172,7 @@ static int64_t number(struct slice object, const char *key)
 	return n >= 0 ? n : -1;
 }
 
-static _Noreturn void fail_format(struct play *p, const struct message *m, const char *problem)
+[[noreturn]] static void fail_format(struct play *p, const struct message *m, const char *problem)
 {
 	(play_fail_as)(p, &malformed, &(struct facts){
 		.at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem } });
@@ -474,7 +474,7 @@ static void explain_count(struct play *p, const struct event *action, enum kind 
 }
 
 /* The claims are each node's last promise that the proposer has received, whatever its ballot. */
-static _Noreturn void fail_quorum(struct paxos *x, struct play *p, const struct message *m, lane_set promised)
+[[noreturn]] static void fail_quorum(struct paxos *x, struct play *p, const struct message *m, lane_set promised)
 {
 	struct facts f = { .at = { m->e->seq }, .n = { m->ballot, m->slot, majority(p), play_nodes(p) },
 		.text = { promised ? play_text(p, "only %s", say_nodes(p, promised)) : "no node" } };

@@ -114,7 +114,7 @@ static int count_senders(struct play *p, const struct event *checkpoint)
 }
 
 /* The digest that fewer replicas announce counts as the wrong one. */
-static _Noreturn void fail_digests(struct play *p, const struct event *first, const struct event *second)
+[[noreturn]] static void fail_digests(struct play *p, const struct event *first, const struct event *second)
 {
 	const struct event *a = count_senders(p, first) < count_senders(p, second) ? second : first;
 	const struct event *b = a == first ? second : first;
@@ -197,9 +197,8 @@ void pbft_play_burst(struct play *p)
 
 enum { WATCH_MS = 100, VIEW_CHANGE_MS = 4000 }; /* a client waits 5 s */
 
-static void resume_unless_replaced(struct play *p, void *unused)
+static void resume_unless_replaced(struct play *p, void *)
 {
-	(void)unused;
 	if (event_after(p, 0, EVENT_SEND, "view_change") || event_after(p, 0, EVENT_RESUME, NULL))
 		return;
 	const struct event *pause = event_after(p, 0, EVENT_PAUSE, NULL);

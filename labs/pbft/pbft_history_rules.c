@@ -206,7 +206,7 @@ static int specific_rule(const struct log *l, const struct wording *as, const st
 	return 0;
 }
 
-static _Noreturn void fail_vote(const struct log *l, const struct wording *as, const struct message *vote,
+[[noreturn]] static void fail_vote(const struct log *l, const struct wording *as, const struct message *vote,
 	const struct message *earlier, const char *detail)
 {
 	(generated_fail_as)(l->p, l->g, as, (struct facts){ .at = { vote->event->seq, earlier ? earlier->event->seq : 0 },

@@ -21,7 +21,8 @@ static void send_read(struct play *p, lane_set nodes, int msg_id)
 }
 
 /* Marks the late replicas that never voted. If there are none, it marks all that did not reply. */
-static _Noreturn void fail_no_reply(struct play *p, lane_set late, lane_set missing, uint64_t since, uint64_t arrived)
+[[noreturn]]
+static void fail_no_reply(struct play *p, lane_set late, lane_set missing, uint64_t since, uint64_t arrived)
 {
 	struct facts f = { .at = { arrived }, .text = { say_nodes(p, late), say_nodes(p, missing) }, .nodes = missing };
 	lane_set idle = 0, voted = 0;

@@ -48,15 +48,13 @@ void pbft_play_paused_primary(struct play *p)
 	day_play(p);
 }
 
-static void resume_second_primary(struct play *p, void *unused)
+static void resume_second_primary(struct play *p, void *)
 {
-	(void)unused;
 	resume(p, SECOND_PRIMARY);
 }
 
-static void reconnect(struct play *p, void *unused)
+static void reconnect(struct play *p, void *)
 {
-	(void)unused;
 	play_heal(p);
 }
 

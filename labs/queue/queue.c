@@ -221,12 +221,11 @@ static const struct queue_subscription *next_subscription(struct play *p, const 
 }
 
 /* op->extra is the reaction. */
-static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	struct clients *c = play_data(p);
 	const unsigned weights[] = { [QUEUE_PUBLISH] = 10, [QUEUE_RECEIVE] = 24, [QUEUE_SUBSCRIBE] = 2,
 		[QUEUE_UNSUBSCRIBE] = in_part(p, "durable") };
-	(void)arg;
 	if (op->before) {
 		op->data = print_request(p, answer_to(op->before, reactions[op->before->extra].kind), body);
 		return;
@@ -248,10 +247,9 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	op->data = print_request(p, q, body);
 }
 
-static int64_t again(struct play *p, struct op *op, void *arg)
+static int64_t again(struct play *p, struct op *op, void *)
 {
 	const struct queue_request *q = op->data;
-	(void)arg;
 	return read_delivery(p, op) && q->subscription->ack_ms ? reactions[op->extra].after_ms : -1;
 }
 

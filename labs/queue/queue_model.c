@@ -113,7 +113,7 @@ static uint64_t next_crash(struct play *p, uint64_t seq)
 }
 
 /* `cause` is the request that made the reply wrong; or NULL. A finding with evidence already names its crash. */
-static _Noreturn void fail(struct model *m, const struct model_subscription *s, const struct op *cause,
+[[noreturn]] static void fail(struct model *m, const struct model_subscription *s, const struct op *cause,
 	const struct op *op, struct finding f)
 {
 	struct play *p = m->p;
@@ -273,7 +273,7 @@ static const char *missing_hint(struct play *p, const struct model_message *c, c
 }
 
 /* `c` should have been delivered. If it has waited since before a crash, that crash is the first suspect. */
-static _Noreturn void fail_undelivered(struct model *m, const struct model_subscription *s, const struct op *op,
+[[noreturn]] static void fail_undelivered(struct model *m, const struct model_subscription *s, const struct op *op,
 	const struct model_message *c, struct finding f)
 {
 	struct play *p = m->p;
@@ -327,7 +327,7 @@ static struct model_message *find_first_delivery(const struct model_subscription
 	return dead;
 }
 
-static _Noreturn void fail_redelivery(struct model *m, const struct model_subscription *s, const struct op *op,
+[[noreturn]] static void fail_redelivery(struct model *m, const struct model_subscription *s, const struct op *op,
 	const struct model_message *c)
 {
 	struct finding f = { .rule = "the delivery limit", .kind = FINDING_SAFETY,
@@ -352,7 +352,7 @@ static _Noreturn void fail_redelivery(struct model *m, const struct model_subscr
 	fail(m, s, c->last, op, f);
 }
 
-static _Noreturn void fail_unexpected(struct model *m, const struct model_subscription *s, const struct op *op,
+[[noreturn]] static void fail_unexpected(struct model *m, const struct model_subscription *s, const struct op *op,
 	struct slice value)
 {
 	EACH_MESSAGE(c, s)

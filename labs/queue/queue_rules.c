@@ -218,7 +218,8 @@ static const char *say_crashes(const struct rules *r, const struct op *cause, co
 }
 
 /* `if_crashed` is the hint if the broker crashed after `cause`. */
-static _Noreturn void report(const struct rules *r, const struct op *cause, const struct op *receive, struct finding f,
+[[noreturn]]
+static void report(const struct rules *r, const struct op *cause, const struct op *receive, struct finding f,
 	const char *if_crashed)
 {
 	bool crashed = if_crashed && if_blamed(r->p, crash_between(r, cause->call_seq, receive->return_seq));
@@ -298,7 +299,7 @@ static void check_dead_letter(const struct rules *r, const struct view *source, 
 }
 
 /* Names every delivery of the message up to this receive. */
-static _Noreturn void fail_limit(const struct rules *r, const struct view *v, const struct copy *c)
+[[noreturn]] static void fail_limit(const struct rules *r, const struct view *v, const struct copy *c)
 {
 	struct finding f = { .rule = "the delivery limit", .lesson_rule = RULE_DELIVERY_LIMIT, .seen = "",
 		.expected = play_text(r->p, "at most %d deliveries of a message", v->subscription->max_deliveries),
@@ -347,7 +348,7 @@ static void check_redelivery(const struct rules *r, const struct view *v, const 
 		fail_limit(r, v, c);
 }
 
-static _Noreturn void fail_prefetch(const struct rules *r, const struct view *v)
+[[noreturn]] static void fail_prefetch(const struct rules *r, const struct view *v)
 {
 	int consumer = request_of(v->receive)->consumer;
 	struct finding f = { .rule = "the prefetch limit", .kind = FINDING_SAFETY, .lesson_rule = RULE_PREFETCH,
@@ -429,7 +430,7 @@ static uint64_t repeated_subscribe(struct play *p, const struct view *v, const s
 	return 0;
 }
 
-static _Noreturn void fail_missing(const struct rules *r, const struct view *v, const struct copy *c, bool dead)
+[[noreturn]] static void fail_missing(const struct rules *r, const struct view *v, const struct copy *c, bool dead)
 {
 	struct play *p = r->p;
 	const struct queue_request *q = request_of(c->publish);

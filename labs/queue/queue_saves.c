@@ -6,9 +6,8 @@
 
 enum { TIMEOUT_MS = 1000, RECEIVES_MAX = 3, FIRST_VALUE = 900000 };
 
-static const struct op *begin_publish(struct play *p, int64_t round)
+static const struct op *begin_publish(struct play *p, int64_t)
 {
-	(void)round;
 	int64_t value = FIRST_VALUE + (int64_t)history_count(play_history(p));
 	const char *body = play_text(p, "{\"type\":\"publish\",\"subject\":\"saves\",\"msg\":%lld}", (long long)value);
 	struct op *op = play_send_body(p, -1, 0, slice_of(body), TIMEOUT_MS);
@@ -32,9 +31,8 @@ static bool was_delivered(struct play *p, const struct op *published)
 	return false;
 }
 
-static void need_published_messages(struct play *p, int64_t round)
+static void need_published_messages(struct play *p, int64_t)
 {
-	(void)round;
 	const struct op *last = NULL;
 	for (int i = 0; i < RECEIVES_MAX; i++)
 		last = play_ask(p, 0, "{\"type\":\"receive\",\"name\":\"saves\",\"consumer\":\"w1\"}");

@@ -20,10 +20,9 @@ static void propose_burst(struct play *p)
 }
 
 /* A follower is down for so many commands, and catches up. Then all nodes restart and apply the whole log again. */
-void raft_backlog(struct play *p, lane_set set, int64_t commands)
+void raft_backlog(struct play *p, lane_set, int64_t commands)
 {
 	const int64_t limit_ms = CAUGHT_UP_MS + commands * PER_ENTRY_MS;
-	(void)set;
 	lane_set behind = lane_bit(play_one(p, scene_all(p) & ~lane_bit(raft_need_leader(p))));
 	scene_kill(p, behind);
 	for (int64_t sent = 0; sent < commands; sent += BURST)

@@ -10,10 +10,9 @@
 
 /* The leader crashes in a step in which it applies an entry. Some of these steps take a snapshot. Only one follower has
  * that entry, so the restarted leader's copy is needed while that follower is cut off. */
-void raft_torn_snapshots(struct play *p, lane_set set, int64_t times)
+void raft_torn_snapshots(struct play *p, lane_set, int64_t times)
 {
 	struct raft *r = &raft_world(p)->raft;
-	(void)set;
 	for (int round = 0; round < times && raft_can_tear(p); round++) {
 		for (int i = 0; i <= round % 4; i++)
 			raft_need_commits(p, 1, 0);
@@ -90,29 +89,26 @@ void raft_crash_installations(struct play *p)
 		nth++;
 }
 
-static void commit_everywhere(struct play *p, int64_t round)
+static void commit_everywhere(struct play *p, int64_t)
 {
-	(void)round;
 	raft_need_commits(p, 1, 0);
 	raft_need_applied(p, CAUGHT_UP_MS);
 }
 
 enum { SWEPT_NODE = 0 };
 
-static void install_snapshot(struct play *p, int64_t round)
+static void install_snapshot(struct play *p, int64_t)
 {
 	enum { COMMITTED = 12 };
-	(void)round;
 	scene_kill(p, lane_bit(SWEPT_NODE));
 	raft_need_commits(p, COMMITTED, 0);
 	scene_start(p, lane_bit(SWEPT_NODE));
 	raft_need_applied(p, CAUGHT_UP_MS);
 }
 
-static const struct op *begin_proposal(struct play *p, int64_t round)
+static const struct op *begin_proposal(struct play *p, int64_t)
 {
 	enum { PROPOSAL_MS = 300 };
-	(void)round;
 	return raft_send(p, raft_need_leader(p), PROPOSAL_MS);
 }
 
@@ -272,10 +268,9 @@ static void begin_one(struct play *p, int node)
 }
 
 /* The kinds of fault take turns. A single round has a random one. */
-void raft_pivot(struct play *p, lane_set set, int64_t rounds)
+void raft_pivot(struct play *p, lane_set, int64_t rounds)
 {
 	const struct pivot pivot = { .group = scene_all(p), .commit = commit_one, .begin = begin_one, .check = commit_one };
-	(void)set;
 	for (uint64_t first = rng_below(play_rng(p), PIVOT_FAULTS), i = 0; i < (uint64_t)rounds; i++) {
 		play_calm(p);
 		raft_need_commits(p, 1, 0);
@@ -286,9 +281,8 @@ void raft_pivot(struct play *p, lane_set set, int64_t rounds)
 
 /* That node restarts, and knows no commit index beyond its snapshot. It then gets the leader's oldest messages again,
  * which begin inside the snapshot. The later ones could repair its log. A second restart makes it report that log. */
-void raft_old_messages(struct play *p, lane_set set, int64_t commands)
+void raft_old_messages(struct play *p, lane_set, int64_t commands)
 {
-	(void)set;
 	raft_need_applied(p, CAUGHT_UP_MS);
 	int leader = raft_need_leader(p), node = play_one(p, scene_all(p) & ~lane_bit(leader));
 	uint64_t since = trace_count(play_trace(p));

@@ -174,9 +174,8 @@ static void watch_old_events(struct play *p)
 		need_api_reply(p, watch_body(p, since));
 }
 
-static void next_config(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_config(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)op, (void)arg;
 	buf_str(body, rng_below(rng, 2) ? LIST : create_body(p, play_text(p, "c%d", (int)rng_below(rng, 3)),
 		"config", "{}"));
 }
@@ -455,7 +454,7 @@ static void roll_back(struct play *p)
 
 /* --- random changes --- */
 
-static void next_change(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_change(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
 	enum { APPLY, DELETE_POD, DELETE_DEPLOYMENT, NOISE, READ, CHANGES };
 	static const unsigned weights[CHANGES] = { 4, 3, 1, 6, 2 };
@@ -465,7 +464,6 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 	int64_t since = cluster_now(p)->version - (int64_t)rng_below(rng, HISTORY + 2);
 	const struct cluster *c = cluster_now(p);
 	const struct api_object *pod = cluster_pod_of(c, name);
-	(void)op, (void)arg;
 	if (change == DELETE_POD && pod)
 		buf_str(body, delete_pod_body(p, pod));
 	else if (change == DELETE_DEPLOYMENT)
@@ -697,17 +695,15 @@ static const struct test tests[] = {
 };
 
 /* The API server may refuse a request that no test sends, such as one with an unknown kind. */
-static void ignore_invalid_request(struct play *p, struct op *op)
+static void ignore_invalid_request(struct play *, struct op *op)
 {
-	(void)p;
 	bool is_refused = op->status != OP_OK && op->code < ERROR_NO_KEY;
 	if (is_refused || (op_is(op, "watch") && field_int_or(op->request, "since", 0) < 0))
 		op->status = OP_SKIPPED;
 }
 
-static void watch_live(struct play *p, const struct event *e)
+static void watch_live(struct play *p, const struct event *)
 {
-	(void)e;
 	cluster_now(p);
 }
 

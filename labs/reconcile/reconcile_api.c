@@ -5,7 +5,7 @@
 
 enum { NOT_FOUND = 20, ALREADY_EXISTS = 21, CONFLICT = 22, GONE = 22 };
 
-static _Noreturn void fail_reply(struct play *p, const struct op *op, int lesson_rule, const char *rule,
+[[noreturn]] static void fail_reply(struct play *p, const struct op *op, int lesson_rule, const char *rule,
 	const char *expected, const char *hint)
 {
 	const char *name = json_get_string(play_json(p, op->request), "name", "");

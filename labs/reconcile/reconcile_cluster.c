@@ -68,7 +68,7 @@ struct pod_count cluster_count(const struct cluster *c, const char *owner, const
 
 /* --- what the controller may write --- */
 
-static _Noreturn void fail_write(struct play *p, const struct api_object *w, struct finding f)
+[[noreturn]] static void fail_write(struct play *p, const struct api_object *w, struct finding f)
 {
 	static const char *const verbs[] = { [ADDED] = "created", [MODIFIED] = "updated", [DELETED] = "deleted" };
 	f.seen = play_text(p, "n2 %s %s at %s (version %lld)%s", verbs[w->change], play_quote(p, slice_of(w->name)),

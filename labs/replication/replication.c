@@ -24,16 +24,14 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-static const char *why_no_session_reply(struct play *p, const struct op *op)
+static const char *why_no_session_reply(struct play *, const struct op *op)
 {
-	(void)p;
 	return repl_is_write(op) ? NULL :
 		"a read with a token must be answered once the node has caught up. What wakes it up?";
 }
 
-static const char *why_no_async_reply(struct play *p, const struct op *op)
+static const char *why_no_async_reply(struct play *, const struct op *)
 {
-	(void)p, (void)op;
 	return "can the leader acknowledge a write, and a follower serve a read, from its own log alone?";
 }
 
@@ -224,11 +222,10 @@ static void follow_operator(struct play *p, const struct event *e)
 }
 
 /* Only in the mode sync must a read go to the leader too. */
-static void next_access(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_access(struct play *p, struct op *op, struct rng *, struct buf *body, void *arg)
 {
 	const struct load_access *access = arg;
 	struct store *s = repl_store(p);
-	(void)rng;
 	if (!access->is_read || repl_has_mode(p, "sync"))
 		op->node = s->leader;
 	buf_str(body, repl_request_body(p, access->is_read ? READ : WRITE, access->key, SLICE_NONE));

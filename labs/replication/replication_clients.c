@@ -67,16 +67,14 @@ static void next_access(struct play *p, struct op *op, struct rng *rng, struct b
 }
 
 /* Each client reads from one node. */
-void repl_next_sticky(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void repl_next_sticky(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	next_access(p, op, rng, body, (op->client - 1) % play_nodes(p), true);
 }
 
 /* Each read goes to a random node. Most clients only read, so that their own writes do not advance their tokens. */
-void repl_next_roaming(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void repl_next_roaming(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	next_access(p, op, rng, body, pick(rng, repl_store(p)->chain), op->client <= 2);
 }
 
@@ -102,7 +100,7 @@ static int64_t draw_epoch(struct store *s, struct rng *rng)
 
 /* Some clients still go to the old leader, and failovers race with each other. An instructor's scenario without faults
  * demands an answer to every request, so it gets neither. */
-void repl_next_with_failovers(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void repl_next_with_failovers(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	static const unsigned weights[REQUESTS] = { [WRITE] = 6, [READ] = 6, [FAILOVER] = 1 };
 	struct store *s = repl_store(p);
@@ -110,7 +108,6 @@ void repl_next_with_failovers(struct play *p, struct op *op, struct rng *rng, st
 	int64_t key = (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, KEYS, 8));
 	int any = swarm_target(p, (int)rng_below(rng, (uint64_t)play_nodes(p))), dice = (int)rng_below(rng, 10);
 	bool orderly = play_test(p)->day.answered == 100;
-	(void)arg;
 	if (type == FAILOVER && !orderly) {
 		op->node = any;
 		op->extra = draw_epoch(s, rng);

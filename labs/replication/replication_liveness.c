@@ -62,9 +62,8 @@ void repl_write_at(struct play *p, lane_set at, int64_t n)
 		repl_demand_access(p, lane_first(at), WRITE, repl_store(p)->writes % KEYS);
 }
 
-void repl_read_at(struct play *p, lane_set at, int64_t unused)
+void repl_read_at(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	for (; at; at &= at - 1)
 		for (int64_t key = 0; key < repl_store(p)->keys; key++)
 			repl_demand_access(p, lane_first(at), READ, key);
@@ -84,11 +83,10 @@ static const struct op *find_divergence(struct play *p, const struct op **at_lea
 	return NULL;
 }
 
-void repl_need_convergence(struct play *p, lane_set unused, int64_t none)
+void repl_need_convergence(struct play *p, lane_set, int64_t)
 {
 	const struct op *at_leader = NULL, *read;
 	int64_t deadline_ms = play_elapsed_ms(p) + CONVERGE_MS;
-	(void)unused, (void)none;
 	for (bool late = false; (read = find_divergence(p, &at_leader)) && !late; late = play_elapsed_ms(p) >= deadline_ms)
 		play_for(p, CONVERGE_MS / 6);
 	if (!read)

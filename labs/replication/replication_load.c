@@ -44,9 +44,8 @@ static void need_backlog(struct play *p, int node, const struct op **writes, int
 }
 
 /* The follower misses only one write, so that a minute of retransmissions stays cheap. */
-void repl_miss_one_write(struct play *p, lane_set at, int64_t unused)
+void repl_miss_one_write(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	scene_alone(p, at);
 	const struct op *write = repl_demand_access(p, 0, WRITE, 0);
 	play_for(p, LONG_OUTAGE_MS);
@@ -64,10 +63,9 @@ void repl_miss_one_write(struct play *p, lane_set at, int64_t unused)
 			.claims = { claim_write(p, write, "value"), claim_wrong_result(p, read, "value") });
 }
 
-void repl_catch_up(struct play *p, lane_set at, int64_t unused)
+void repl_catch_up(struct play *p, lane_set at, int64_t)
 {
 	enum { SAMPLE = 8 };
-	(void)unused;
 	scene_alone(p, at);
 	const struct op **writes = write_backlog(p, 0);
 	play_heal(p);
@@ -85,9 +83,8 @@ void repl_catch_up(struct play *p, lane_set at, int64_t unused)
 		.lesson_rule = RULE_DURABILITY });
 }
 
-void repl_promote_far_behind(struct play *p, lane_set leader, int64_t unused)
+void repl_promote_far_behind(struct play *p, lane_set leader, int64_t)
 {
-	(void)unused;
 	lane_set next = play_some(p, scene_all(p) & ~leader, 1);
 	scene_alone(p, next);
 	const struct op **writes = write_backlog(p, lane_first(leader));
@@ -101,10 +98,9 @@ void repl_promote_far_behind(struct play *p, lane_set leader, int64_t unused)
 		.lesson_rule = RULE_NO_LOST_WRITES });
 }
 
-void repl_burst(struct play *p, lane_set at, int64_t unused)
+void repl_burst(struct play *p, lane_set at, int64_t)
 {
 	const struct op *ops[BURST];
-	(void)unused;
 	for (enum request type = WRITE; type <= READ; type++) {
 		for (int i = 0; i < BURST; i++)
 			ops[i] = repl_send_request(p, lane_first(at), type, KEYS + i);
@@ -115,10 +111,9 @@ void repl_burst(struct play *p, lane_set at, int64_t unused)
 	}
 }
 
-void repl_repeat_write(struct play *p, lane_set at, int64_t unused)
+void repl_repeat_write(struct play *p, lane_set at, int64_t)
 {
 	struct slice body = slice_of(repl_request_body(p, WRITE, 0, SLICE_NONE));
-	(void)unused;
 	scene_alone(p, at);
 	play_wait(p, play_send_body(p, -1, lane_first(at), body, ATTEMPT_MS));
 	repl_check_safety(p);

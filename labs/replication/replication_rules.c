@@ -70,7 +70,7 @@ static const char *why_going_back(struct play *p, bool restarted, uint64_t arriv
 		"Can an old or duplicated message shorten its log?";
 }
 
-static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, const struct op *read)
+[[noreturn]] static void fail_going_back(struct play *p, const struct op *earlier, const struct op *read)
 {
 	uint64_t kill = blamed_crash(p, lane_bit(read->node), earlier->return_seq, read->return_seq);
 	uint64_t arrival = old_arrival(p, earlier, read, earlier->return_seq);

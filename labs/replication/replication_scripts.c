@@ -35,9 +35,8 @@ static void attempt_patiently(struct play *p, lane_set at, int64_t key)
 }
 
 /* The followers had converged, and have been restarted while the leader is down. */
-static void need_unchanged(struct play *p, lane_set at, int64_t unused)
+static void need_unchanged(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	for (int64_t key = 0; key < KEYS; key++) {
 		const struct op *before = NULL, *read = repl_demand_access(p, lane_first(at), READ, key);
 		for (size_t i = 0; history_at(play_history(p), i) != read; i++) {
@@ -72,17 +71,15 @@ static void demand_failover(struct play *p, const struct op *op)
 		"and messages can be lost");
 }
 
-void repl_promote(struct play *p, lane_set at, int64_t unused)
+void repl_promote(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	demand_failover(p, send_failover(p, at));
 }
 
 /* The node is cut off when it gets the failover, and for a moment afterwards. */
-static void promote_after_loss(struct play *p, lane_set at, int64_t unused)
+static void promote_after_loss(struct play *p, lane_set at, int64_t)
 {
 	enum { LOSS_MS = 60 };
-	(void)unused;
 	scene_alone(p, at);
 	const struct op *failover = send_failover(p, at);
 	play_for(p, LOSS_MS);
@@ -182,16 +179,14 @@ static void depose_during_write(struct play *p, lane_set leader, int64_t key)
 }
 
 /* Long before `tear`, so that two saves of one file can be separated there. */
-static void watch_saves(struct play *p, lane_set nodes, int64_t unused)
+static void watch_saves(struct play *p, lane_set nodes, int64_t)
 {
-	(void)unused;
 	play_watch_saves(p, nodes);
 }
 
 /* The leader has just been promoted, and only `at` can hear it. That follower crashes while it saves the new log. */
-static void crash_while_saving(struct play *p, lane_set at, int64_t unused)
+static void crash_while_saving(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	if (play_supports(p, EXACT_TIME, "a crash between two saves"))
 		crash_between_saves(p, lane_first(at), 1);
 }
@@ -217,9 +212,8 @@ void repl_crash_in_first_write(struct play *p)
 	repl_check_safety(p);
 }
 
-static void need_refusals(struct play *p, lane_set at, int64_t unused)
+static void need_refusals(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	for (; at; at &= at - 1)
 		for (enum request type = WRITE; type <= READ; type++) {
 			const struct op *op = repl_send_request(p, lane_first(at), type, 0);
@@ -247,16 +241,14 @@ void repl_need_old_epoch_rejected(struct play *p, int node, const char *more)
 			.claims = { CLAIM_WRONG(op->return_seq, "accepted this old epoch") });
 }
 
-static void promote_late(struct play *p, lane_set at, int64_t unused)
+static void promote_late(struct play *p, lane_set at, int64_t)
 {
-	(void)unused;
 	repl_need_old_epoch_rejected(p, lane_first(at), "");
 }
 
 /* Leaves each node only the links to its successor and to the nodes before it. */
-static void cut_shortcuts(struct play *p, lane_set unused, int64_t none)
+static void cut_shortcuts(struct play *p, lane_set, int64_t)
 {
-	(void)unused, (void)none;
 	for (int node = 0; node + 2 < play_nodes(p); node++)
 		play_cut_one_way(p, lane_bit(node), scene_all(p) & ~(lane_bit(node + 2) - 1));
 }

@@ -654,10 +654,9 @@ static void play_metastable(struct play *p)
 
 /* --- random workloads --- */
 
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	static const char *const tenants[] = { NULL, NULL, "red", "blue" };
-	(void)arg;
 	if (rng_below(rng, 8) == 0) {
 		write_backend_request(p, op, rng, body);
 		return;
@@ -807,10 +806,9 @@ static void watch_live(struct play *p, const struct event *e)
 }
 
 /* In a live run, only the user makes a backend slow or faulty. */
-static void next_call(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_call(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	enum { CALL_MS = 1000 };
-	(void)arg;
 	write_call(p, op, body, call_fields(p, random_backend(p, rng), CALL_MS, NULL));
 }
 

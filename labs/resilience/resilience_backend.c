@@ -36,7 +36,7 @@ static int64_t ms_between(int64_t from_ns, int64_t to_ns)
 	return (to_ns - from_ns) / NS_PER_MS;
 }
 
-static _Noreturn void fail_job(const struct backend *b, const struct job *job, const struct event *reply,
+[[noreturn]] static void fail_job(const struct backend *b, const struct job *job, const struct event *reply,
 	struct finding f)
 {
 	struct play *p = b->p;

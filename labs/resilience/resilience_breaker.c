@@ -118,7 +118,7 @@ static int rule_for(const struct breaker *b)
 	return follows_probe ? RULE_ONE_PROBE : RULE_FAILING_FAST;
 }
 
-static _Noreturn void fail_attempt_while_open(const struct breaker *b, const struct gateway_event *attempt)
+[[noreturn]] static void fail_attempt_while_open(const struct breaker *b, const struct gateway_event *attempt)
 {
 	struct play *p = b->g->p;
 	bool proof_is_refusal = trace_at(play_trace(p), b->proof)->kind == EVENT_REPLY;

@@ -82,15 +82,13 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 		buf_str(body, trip_request(p, t));
 }
 
-static void next_saga(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_saga(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	next_request(p, op, rng, body, (const unsigned[]){ 3, 0, 1, 5, 1 });
 }
 
-static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	next_request(p, op, rng, body, (const unsigned[]){ 2, 2, 1, 5, 1 });
 }
 
@@ -287,16 +285,14 @@ static void crash_while_accepting(struct play *p)
 	need_finished(p, t, FINISH_MS);
 }
 
-static const struct op *begin_booking(struct play *p, int64_t round)
+static const struct op *begin_booking(struct play *p, int64_t)
 {
-	(void)round;
 	return play_send(p, ORCHESTRATOR, "%s", trip_request(p, trip_new(p, SAGA, (const int64_t[]){ 1, 1, 1 })));
 }
 
-static void finish_latest_trip(struct play *p, int64_t round)
+static void finish_latest_trip(struct play *p, int64_t)
 {
 	struct trip *t = trip_recent(p, 0);
-	(void)round;
 	need_answer(p, play_ask(p, ORCHESTRATOR, "%s", trip_request(p, t)));
 	need_finished(p, t, FINISH_MS);
 }

@@ -181,7 +181,7 @@ static const char *say_reply(struct play *p, const struct op *op)
 	return play_text(p, "%s %s", json_is_true(json_get(play_answer(p, op), "granted")) ? "granted" : "refused", op->f);
 }
 
-static _Noreturn void fail_request(struct play *p, const struct order *before, enum request request,
+[[noreturn]] static void fail_request(struct play *p, const struct order *before, enum request request,
 	const struct op *op, const struct op *shown, const char *expected)
 {
 	struct finding f = property_of(p, before, request);
@@ -283,17 +283,15 @@ static const struct op *begin_buy(struct play *p, int64_t round)
 	return x->orders->changed = play_send(p, x->node, "%s", request_body(p, x->orders, BUY));
 }
 
-static void repeat_buy(struct play *p, int64_t round)
+static void repeat_buy(struct play *p, int64_t)
 {
 	struct exercise *x = PLAY_STATE(p, struct exercise);
-	(void)round;
 	exchange(p, x, x->orders, BUY);
 }
 
-static void refund(struct play *p, int64_t round)
+static void refund(struct play *p, int64_t)
 {
 	struct exercise *x = PLAY_STATE(p, struct exercise);
-	(void)round;
 	exchange(p, x, x->orders, REFUND);
 }
 

@@ -499,7 +499,7 @@ static const char *why_pending(struct play *p, uint64_t last)
 		trips_of(p)->count > 1 ? " Can other trips keep postponing the timer, or crowd this one out of a batch?" : "");
 }
 
-static _Noreturn void fail_pending(struct play *p, const struct trip *t, const struct op *status, int64_t limit_ms)
+[[noreturn]] static void fail_pending(struct play *p, const struct trip *t, const struct op *status, int64_t limit_ms)
 {
 	need_trip_rules(p);
 	uint64_t last = last_request(p, t);

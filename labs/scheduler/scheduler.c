@@ -276,23 +276,20 @@ static const struct yarn_queue *default_queue(struct play *p)
 	return QUEUE("default", .guarantee = 4, .limit = 100);
 }
 
-static const struct op *begin_add_queue(struct play *p, int64_t round)
+static const struct op *begin_add_queue(struct play *p, int64_t)
 {
-	(void)round;
 	return play_send(p, 0, "{\"type\":\"add_queue\",\"name\":\"default\",\"guarantee\":4,\"limit\":100,"
 		"\"fair\":false,\"preempt\":false}");
 }
 
-static void run_tasks(struct play *p, int64_t round)
+static void run_tasks(struct play *p, int64_t)
 {
-	(void)round;
 	default_queue(p);
 	yarn_rounds(p, 2, 100);
 }
 
-static void submit_small_job(struct play *p, int64_t round)
+static void submit_small_job(struct play *p, int64_t)
 {
-	(void)round;
 	JOB(.queue = default_queue(p), .tasks = 1, .memory = 1);
 }
 

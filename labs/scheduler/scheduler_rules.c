@@ -123,7 +123,7 @@ static void add_restart(const struct decision *d, struct finding *f)
 	finding_add_claim(f, (struct finding_claim)CLAIM(restart, "crashed"));
 }
 
-static _Noreturn void fail_decision(const struct decision *d, struct finding f)
+[[noreturn]] static void fail_decision(const struct decision *d, struct finding f)
 {
 	f.subject = (struct finding_subject)SUBJECT("machine", play_text(d->p, "m%d", d->machine + 1), d->op->call_seq);
 	add_restart(d, &f);

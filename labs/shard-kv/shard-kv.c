@@ -266,9 +266,8 @@ static const struct test tests[] = {
 };
 
 /* The load does not follow the configuration. It starts at the first data group, and moves on when it is refused. */
-static int route_to_data_node(struct play *p, const struct kv_op *o, int node)
+static int route_to_data_node(struct play *, const struct kv_op *o, int node)
 {
-	(void)p;
 	return o->tries_n && node >= GROUP_SIZE ? node : GROUP_SIZE + node % GROUP_SIZE;
 }
 

@@ -47,7 +47,7 @@ static const char *controller_story(struct play *p, int node)
 	return raft_story(p, shard_world(p)->raft[0], node);
 }
 
-static _Noreturn void fail_stalled(struct play *p, const struct admin_op *o, const struct op *last)
+[[noreturn]] static void fail_stalled(struct play *p, const struct admin_op *o, const struct op *last)
 {
 	FAIL_OPS(p, OPS(o->first, last), .rule = "liveness: the controller answers", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "a result for %s within %d s, since a majority of the controller is connected",
@@ -182,9 +182,8 @@ static struct admin_op draw(struct play *p, struct rng *rng)
 }
 
 /* An operation of the workload is a change, followed by a query for the configuration that it created. */
-static void shuffle_next(struct play *p, struct op *request, struct rng *rng, struct buf *body, void *arg)
+static void shuffle_next(struct play *p, struct op *request, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	struct admin_op *o = request->before ? request->before->data : NULL;
 	if (!o) {
 		struct admin_op plan = draw(p, rng);
@@ -199,9 +198,8 @@ static void shuffle_next(struct play *p, struct op *request, struct rng *rng, st
 	buf_slice(body, o->body);
 }
 
-static int64_t shuffle_again(struct play *p, struct op *request, void *arg)
+static int64_t shuffle_again(struct play *p, struct op *request, void *)
 {
-	(void)arg;
 	struct admin_op *o = request->data;
 	int64_t pause_ms = take(p, o, request);
 	if (pause_ms >= 0)

@@ -243,7 +243,7 @@ static int fewest_moves(const struct shard_config *before, const struct shard_co
 	return SHARD_COUNT - kept;
 }
 
-static _Noreturn void fail_change(struct play *p, const struct admin_op *o, struct finding f)
+[[noreturn]] static void fail_change(struct play *p, const struct admin_op *o, struct finding f)
 {
 	const struct shard_config *after = &shard_world(p)->config[o->number];
 	f.source = GUIDE;

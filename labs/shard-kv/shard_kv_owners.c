@@ -179,9 +179,8 @@ static const char *resent_hint(struct play *p, const struct op *answer, const st
 	return NULL;
 }
 
-static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
+static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool)
 {
-	(void)lost;
 	const char *resent = resent_hint(p, answer, write);
 	const char *moved = has_moved(p, write->key) ? why_lost(p, write, answer) : NULL;
 	return !moved ? resent : play_text(p, "%s%s%s", resent ? resent : "", resent ? " If it was not: " : "", moved);
@@ -293,7 +292,7 @@ static const char *say_execution(struct play *p, const struct op *r)
 		(long long)r->key, say_time(p, r->call_ns), say_answer(p, r));
 }
 
-static _Noreturn void fail_owner(struct play *p, const struct op *r, const struct execution *before)
+[[noreturn]] static void fail_owner(struct play *p, const struct op *r, const struct execution *before)
 {
 	int shard = shard_of(r->key), group = group_of(r->node);
 	if (!before || config_for(shard_world(p), r, 0) < 0)
@@ -378,7 +377,7 @@ static const char *reelection_hint(struct play *p)
 	return "";
 }
 
-static _Noreturn void fail_handoff(struct play *p, const struct kv_op *o, int64_t limit_ms)
+[[noreturn]] static void fail_handoff(struct play *p, const struct kv_op *o, int64_t limit_ms)
 {
 	const struct shard_world *w = shard_world(p);
 	int shard = shard_of(o->key), group = owner_now(w, shard), first = GROUP_SIZE * group;

@@ -79,9 +79,8 @@ static void move_shard(struct play *p, int shard, int group)
 
 static void move(struct play *p, lane_set set, int64_t n) { (void)set, move_shard(p, 0, (int)n); }
 
-static void first_queries(struct play *p, lane_set set, int64_t n)
+static void first_queries(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	admin_query(p, LATEST);
 	admin_query(p, 0);
 	admin_query(p, 1);
@@ -89,22 +88,20 @@ static void first_queries(struct play *p, lane_set set, int64_t n)
 }
 
 /* Each kind of invalid change, while only group 1 has joined. */
-static void invalid_changes(struct play *p, lane_set set, int64_t n)
+static void invalid_changes(struct play *p, lane_set, int64_t)
 {
 	const struct { enum admin_kind kind; int group, shard; } changes[] = {
 		{ ADMIN_JOIN, 1, 0 }, { ADMIN_JOIN, 0, 0 }, { ADMIN_JOIN, shard_world(p)->groups, 0 }, { ADMIN_LEAVE, 1, 0 },
 		{ ADMIN_LEAVE, 2, 0 }, { ADMIN_MOVE, 2, 0 }, { ADMIN_MOVE, 1, SHARD_COUNT }, { ADMIN_MOVE, 1, -1 },
 	};
-	(void)set, (void)n;
 	for (size_t i = 0; i < ARRAY_LEN(changes); i++)
 		admin_change(p, changes[i].kind, changes[i].group, changes[i].shard);
 }
 
 /* Joins and leaves in turn with moves, so that rebalancing also starts from uneven assignments. */
-static void random_changes(struct play *p, lane_set set, int64_t n)
+static void random_changes(struct play *p, lane_set, int64_t n)
 {
 	const struct shard_world *w = shard_world(p);
-	(void)set;
 	while (n-- > 0) {
 		int group = (int)rng_between(play_rng(p), 1, w->groups - 1);
 		admin_change(p, w->config[w->latest].groups >> group & 1 ? ADMIN_LEAVE : ADMIN_JOIN, group, 0);
@@ -114,9 +111,8 @@ static void random_changes(struct play *p, lane_set set, int64_t n)
 }
 
 /* A change is retried at the next leader. */
-static void retry_change(struct play *p, lane_set set, int64_t n)
+static void retry_change(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	const struct admin_op *o = admin_change(p, ADMIN_MOVE, owner_now(shard_world(p), 1), 0);
 	lane_set leader = leader_of(p, 0);
 	scene_kill(p, leader);
@@ -127,11 +123,10 @@ static void retry_change(struct play *p, lane_set set, int64_t n)
 
 /* A refusal and a success are retried after they have gone into a snapshot. The refused change would succeed by
  * then. */
-static void retry_after_restart(struct play *p, lane_set set, int64_t n)
+static void retry_after_restart(struct play *p, lane_set, int64_t)
 {
 	const struct shard_world *w = shard_world(p);
 	int group = owner_now(w, 0);
-	(void)set, (void)n;
 	for (int other = 1; other < w->groups; other++)
 		admin_change(p, ADMIN_JOIN, other, 0);
 	const struct admin_op *refused = admin_change_by(p, 1, ADMIN_JOIN, group, 0);
@@ -146,10 +141,9 @@ static void retry_after_restart(struct play *p, lane_set set, int64_t n)
 }
 
 /* A follower with some configurations misses enough changes to need a snapshot. Leaders crash until it leads. */
-static void lead_after_snapshot(struct play *p, lane_set set, int64_t n)
+static void lead_after_snapshot(struct play *p, lane_set, int64_t)
 {
 	lane_set behind = lane_bit(play_one(p, group_nodes(0) & ~leader_of(p, 0)));
-	(void)set, (void)n;
 	scene_kill(p, behind);
 	const struct admin_op *done = admin_change_by(p, 3, ADMIN_MOVE, owner_now(shard_world(p), 1), 0);
 	for (int i = 0; i < 8; i++)
@@ -168,11 +162,10 @@ static void lead_after_snapshot(struct play *p, lane_set set, int64_t n)
 }
 
 /* A follower knows an operator's session, and gets its next change in a snapshot. Then only it can win an election. */
-static void retry_known_session(struct play *p, lane_set set, int64_t n)
+static void retry_known_session(struct play *p, lane_set, int64_t)
 {
 	enum { OPERATOR = 3, MISSED = 12 };
 	int group = owner_now(shard_world(p), 1);
-	(void)set, (void)n;
 	admin_change_by(p, OPERATOR, ADMIN_MOVE, group, 0);
 	play_for(p, PROBE_MS);
 	lane_set leader = leader_of(p, 0), behind = play_some(p, group_nodes(0) & ~leader, 1);
@@ -189,9 +182,8 @@ static void retry_known_session(struct play *p, lane_set set, int64_t n)
 
 /* The isolated leader gets a query after the others have created a newer configuration. If it is paused until
  * then, its last round has been acknowledged, and no timer has begun another one or made it step down. */
-static void stale_query(struct play *p, lane_set set, int64_t is_paused)
+static void stale_query(struct play *p, lane_set, int64_t is_paused)
 {
-	(void)set;
 	lane_set leader = leader_of(p, 0);
 	if (is_paused)
 		kv_pause_between_rounds(p, lane_first(leader));
@@ -231,10 +223,9 @@ static void ask_after_missed_change(struct play *p, struct admin_op missed, stru
 }
 
 /* Groups 1 and 2 must have joined. */
-static void stale_refusals(struct play *p, lane_set set, int64_t n)
+static void stale_refusals(struct play *p, lane_set, int64_t)
 {
 	const struct admin_op leaves = { .kind = ADMIN_LEAVE, .group = 2 }, joins = { .kind = ADMIN_JOIN, .group = 2 };
-	(void)set, (void)n;
 	ask_after_missed_change(p, leaves, (struct admin_op){ .kind = ADMIN_QUERY });
 	ask_after_missed_change(p, joins, (struct admin_op){ .kind = ADMIN_MOVE, .group = 2 });
 	ask_after_missed_change(p, leaves, joins);
@@ -249,31 +240,27 @@ static struct kv_client *new_client(struct play *p)
 
 static void settle(struct play *p, lane_set set, int64_t n) { (void)set, (void)n, need_handoffs(p, SHARD_COUNT); }
 
-static void fill(struct play *p, lane_set set, int64_t n)
+static void fill(struct play *p, lane_set, int64_t)
 {
 	struct kv_client *c = new_client(p);
-	(void)set, (void)n;
 	for (int key = 0; key < KV_KEYS_MAX; key++)
 		kv_need(p, c, kv_write(p, c, key));
 }
 
 /* The key is in a shard that has a session. `fill` overwrites it before any client of kv.h reads it. */
-static void plain_requests(struct play *p, lane_set set, int64_t n)
+static void plain_requests(struct play *p, lane_set, int64_t)
 {
 	struct kv_client *c = new_client(p);
-	(void)set, (void)n;
 	kv_try_plain_requests(p, kv_need(p, c, kv_write(p, c, 0))->answered->node, SHARD_COUNT);
 }
 
-static void ask_deposed(struct play *p, lane_set leader, int64_t n)
+static void ask_deposed(struct play *p, lane_set leader, int64_t)
 {
-	(void)n;
 	kv_ask_deposed_leader(p, group_nodes(1), lane_first(leader));
 }
 
-static void pause_leader(struct play *p, lane_set leader, int64_t n)
+static void pause_leader(struct play *p, lane_set leader, int64_t)
 {
-	(void)n;
 	kv_pause_leader(p, group_nodes(group_of(lane_first(leader))), lane_first(leader));
 }
 
@@ -283,10 +270,9 @@ static void pause_after_round(struct play *p, lane_set leader, int64_t during_re
 }
 
 /* Each fault of parts/pivot.h, in the group that serves shard 0. */
-static void pivot(struct play *p, lane_set set, int64_t n)
+static void pivot(struct play *p, lane_set, int64_t)
 {
 	int group = owner_now(shard_world(p), 0);
-	(void)set, (void)n;
 	for (int fault = 0; fault < PIVOT_FAULTS; fault++) {
 		play_for(p, NOTICE_MS);
 		kv_pivot(p, group_nodes(group), lane_first(leader_of(p, group)), (enum pivot_fault)fault);
@@ -301,10 +287,9 @@ struct probes {
 	size_t n;
 };
 
-static bool probes_have_ended(struct play *p, void *arg)
+static bool probes_have_ended(struct play *, void *arg)
 {
 	const struct probes *all = arg;
-	(void)p;
 	for (size_t i = 0; i < all->n; i++)
 		if (all->op[i]->tries[0]->status == OP_PENDING)
 			return false;
@@ -333,45 +318,40 @@ static void probe_key(struct play *p, lane_set nodes, int key, bool writes)
 	end_probes(p, &all);
 }
 
-static void drain(struct play *p, lane_set set, int64_t n)
+static void drain(struct play *p, lane_set, int64_t)
 {
 	const struct kv *kv = kv_of(p);
-	(void)set, (void)n;
 	for (size_t i = 0; i < kv->n; i++)
 		play_wait(p, kv->ops[i]->tries[kv->ops[i]->tries_n - 1]);
 }
 
-static void probe(struct play *p, lane_set set, int64_t n)
+static void probe(struct play *p, lane_set set, int64_t)
 {
-	(void)n;
 	probe_key(p, set, 0, false);
 	probe_key(p, set, 0, true);
 }
 
-static void census(struct play *p, lane_set set, int64_t n)
+static void census(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	for (int shard = 0; shard < SHARD_COUNT; shard++)
 		probe_key(p, scene_here(p), shard, false);
 }
 
 /* Group 1 must serve the shards that the last change left with it. */
-static void unaffected(struct play *p, lane_set set, int64_t n)
+static void unaffected(struct play *p, lane_set, int64_t)
 {
 	struct kv_client *c = kv_client_new(p, kv_of(p), group_nodes(1));
-	(void)set, (void)n;
 	for (int shard = 0; shard < SHARD_COUNT; shard++)
 		if (owner_now(shard_world(p), shard) == 1 && shard != 0)
 			kv_need(p, c, kv_write(p, c, shard));
 }
 
-static void garbage(struct play *p, lane_set set, int64_t n)
+static void garbage(struct play *p, lane_set, int64_t)
 {
 	static const char *const between_nodes[] = {
 		"{\"type\":\"request_vote\"}", "{\"type\":\"append_entries\",\"term\":null}", "{\"type\":\"get_config\"}",
 		"{\"type\":\"config\"}", "{\"type\":\"install_shard\",\"shard\":99}", "{\"type\":\"install_shard_ok\"}",
 	};
-	(void)set, (void)n;
 	for (size_t i = 0; i < ARRAY_LEN(between_nodes); i++)
 		for (int node = 0; node < play_nodes(p); node++)
 			play_throw(p, node, slice_of(between_nodes[i]));
@@ -382,7 +362,7 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 
 /* A data node may be silent or leave the outcome unknown instead of returning error 11, but it checks the fields
  * first. */
-static void misdirected(struct play *p, lane_set set, int64_t n)
+static void misdirected(struct play *p, lane_set, int64_t)
 {
 	static const char *const for_controller[] = { "{\"type\":\"query\"}", "{\"type\":\"join\",\"group\":2}",
 		"{\"type\":\"leave\",\"group\":1}", "{\"type\":\"move\",\"shard\":0,\"group\":1}" };
@@ -391,7 +371,6 @@ static void misdirected(struct play *p, lane_set set, int64_t n)
 		/* The final reads show whether these have created their key. */
 		"{\"type\":\"write\",\"key\":15}",
 		"{\"type\":\"write\",\"key\":15,\"value\":7,\"session\":\"g1\",\"seq\":\"one\"}", NULL };
-	(void)set, (void)n;
 	for (int node = GROUP_SIZE; node < play_nodes(p); node++) {
 		for (size_t i = 0; i < ARRAY_LEN(for_controller); i++) {
 			const struct op *op = play_send_body(p, -1, node, slice_of(for_controller[i]), KV_TRY_MS);
@@ -443,11 +422,10 @@ static struct kv_op *complete(struct play *p, struct kv_client *c, struct kv_op 
 
 /* Shard 0 goes back and forth. Before each move, four sessions complete an operation that would have another effect
  * if it ran again. The last of them has also used a shard of the new owner, which an older record must not undo. */
-static void retry_after_moves(struct play *p, lane_set set, int64_t rounds)
+static void retry_after_moves(struct play *p, lane_set, int64_t rounds)
 {
 	const struct shard_world *w = shard_world(p);
 	struct kv_client *a = new_client(p), *b = new_client(p), *c = new_client(p), *d = new_client(p), *e = new_client(p);
-	(void)set;
 	while (rounds-- > 0) {
 		int to = 3 - owner_now(w, 0), there = 1;
 		while (there < SHARD_COUNT - 1 && owner_now(w, there) != to)
@@ -470,11 +448,10 @@ static void retry_after_moves(struct play *p, lane_set set, int64_t rounds)
 }
 
 /* A shard without keys moves, and its session table has a refusal that would be a success by now. */
-static void retry_in_empty_shard(struct play *p, lane_set set, int64_t shard)
+static void retry_in_empty_shard(struct play *p, lane_set, int64_t shard)
 {
 	struct kv_client *a = new_client(p), *b = new_client(p);
 	struct kv_op *write = kv_write(p, a, shard), *refused = complete(p, b, kv_cas(p, b, shard, write->value));
-	(void)set;
 	move_shard(p, (int)shard, 3 - owner_now(shard_world(p), (int)shard));
 	write->give_up_ns = play_now(p) + 2 * KV_GIVE_UP_MS * NS_PER_MS;
 	kv_need(p, a, write);
@@ -494,11 +471,10 @@ static const char *count_body(struct play *p, size_t i)
 }
 
 /* So many sessions use shard 0 once, and all of them retry after it has moved. */
-static void retry_many_sessions(struct play *p, lane_set set, int64_t sessions)
+static void retry_many_sessions(struct play *p, lane_set, int64_t sessions)
 {
 	int from = owner_now(shard_world(p), 0);
 	struct kv_client *c = new_client(p);
-	(void)set;
 	struct kv_bulk bulk = { .nodes = group_nodes(from), .n = 1, .body = reset_body,
 		.rule = "correct replies: results match the stored data",
 		.expected = "since the previous session stored that value",
@@ -537,11 +513,10 @@ static void hand_over(struct play *p, int group)
 }
 
 /* Both keys are in shard 0. */
-static void move_edge_values(struct play *p, lane_set set, int64_t group)
+static void move_edge_values(struct play *p, lane_set, int64_t group)
 {
 	static const int64_t values[] = { 0, INT64_C(-5000000000) };
 	struct kv_client *c = new_client(p);
-	(void)set;
 	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
 		struct kv_op *write = kv_write(p, c, (int64_t)i * SHARD_COUNT);
 		write->value = values[i];
@@ -554,9 +529,8 @@ static void move_edge_values(struct play *p, lane_set set, int64_t group)
 }
 
 /* Shard 0 returns to group 1, which learns of the move but cannot send to group 2. */
-static void lose_acks(struct play *p, lane_set set, int64_t n)
+static void lose_acks(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	play_cut_one_way(p, group_nodes(1), group_nodes(2));
 	move_shard(p, 0, 1);
 	play_for(p, NOTICE_MS);
@@ -565,21 +539,19 @@ static void lose_acks(struct play *p, lane_set set, int64_t n)
 /* These nodes receive nothing from group n. */
 static void ignore_group(struct play *p, lane_set set, int64_t n) { play_cut_one_way(p, group_nodes((int)n), set); }
 
-static void slow_groups(struct play *p, lane_set set, int64_t ms)
+static void slow_groups(struct play *p, lane_set, int64_t ms)
 {
-	(void)set;
 	for (int group = 1; group < shard_world(p)->groups; group++)
 		play_latency(p, group_nodes(group), group_nodes(group), ms, 0, DIST_CONSTANT);
 }
 
 /* Group 1 commits slowly, so requests enter its log behind the configuration that gives their shard away. They are a
  * chain of compare-and-sets: among concurrent writes, a lost one would look as if it had been overwritten. */
-static void overtaken_requests(struct play *p, lane_set set, int64_t n)
+static void overtaken_requests(struct play *p, lane_set, int64_t)
 {
 	enum { LINK_MS = 70, EVERY_MS = 15 };
 	struct kv_client *c = new_client(p);
 	struct probes all = { .n = 0 };
-	(void)set, (void)n;
 	int64_t value = kv_need(p, c, kv_write(p, c, 0))->value;
 	lane_set leader = leader_of(p, 1);
 	play_latency(p, group_nodes(1), group_nodes(1), LINK_MS, 0, DIST_CONSTANT);
@@ -635,17 +607,15 @@ static void wait_until(struct play *p, int64_t t_ns)
 }
 
 /* The first copies of a transfer arrive when group 2 has installed a later one, in the same configuration. */
-static void repeated_transfer(struct play *p, lane_set set, int64_t n)
+static void repeated_transfer(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	wait_until(p, move_with_delay(p, 1));
 	need_handoffs(p, 1);
 }
 
 /* An old transfer arrives while group 2 waits for the same shard again. Group 1 has not heard of that move yet. */
-static void late_transfer(struct play *p, lane_set set, int64_t n)
+static void late_transfer(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	int64_t arrived_ns = round_trip_with_delay(p, 1);
 	play_cut_one_way(p, group_nodes(0), group_nodes(1));
 	move_shard(p, 0, 2);
@@ -656,9 +626,8 @@ static void late_transfer(struct play *p, lane_set set, int64_t n)
 }
 
 /* An old acknowledgement arrives while group 1 is sending the same shard again, and cannot reach group 2. */
-static void late_ack(struct play *p, lane_set set, int64_t n)
+static void late_ack(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	int64_t arrived_ns = round_trip_with_delay(p, 2);
 	play_cut_one_way(p, group_nodes(1), group_nodes(2));
 	move_shard(p, 0, 2);
@@ -669,10 +638,9 @@ static void late_ack(struct play *p, lane_set set, int64_t n)
 
 /* Group 1 restarts while it awaits shard 0 from group 2. Its new leader gets requests before it has applied its log
  * again, so its state still says that it serves the shard. */
-static void restart_awaiting(struct play *p, lane_set set, int64_t n)
+static void restart_awaiting(struct play *p, lane_set, int64_t)
 {
 	enum { LINK_MS = 20 };
-	(void)set, (void)n;
 	play_cut_one_way(p, group_nodes(2), group_nodes(1));
 	move_shard(p, 0, 1);
 	play_for(p, NOTICE_MS);
@@ -688,9 +656,8 @@ static void restart_awaiting(struct play *p, lane_set set, int64_t n)
 }
 
 /* A handoff is stuck for longer than the usual timeouts and retry limits. Neither group may settle it alone. */
-static void stall_handoff(struct play *p, lane_set set, int64_t n)
+static void stall_handoff(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	write_at_owner(p);
 	play_cut_one_way(p, group_nodes(1), group_nodes(2));
 	play_cut_one_way(p, group_nodes(2), group_nodes(1));
@@ -714,10 +681,9 @@ static void write_others(struct play *p, lane_set set, int64_t n) { (void)set, w
 
 /* Group 1 owns all shards. A follower installs a snapshot that is followed by requests without a session, and leaders
  * crash until it leads. */
-static void serve_after_snapshot(struct play *p, lane_set set, int64_t n)
+static void serve_after_snapshot(struct play *p, lane_set, int64_t)
 {
 	lane_set leader, behind = lane_bit(play_one(p, group_nodes(1) & ~leader_of(p, 1)));
-	(void)set, (void)n;
 	scene_kill(p, behind);
 	write_other_shards(p, 3);
 	const struct op *last = kv_send_unrepeatable(p, group_nodes(1));
@@ -734,9 +700,8 @@ static void serve_after_snapshot(struct play *p, lane_set set, int64_t n)
 
 /* Both groups take a snapshot while the handoff is open, and restart from it. Then the new owner's leader receives the
  * shard, but cannot replicate it, and crashes. */
-static void uncommitted_transfer(struct play *p, lane_set set, int64_t n)
+static void uncommitted_transfer(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	play_cut_one_way(p, group_nodes(1), group_nodes(2));
 	move_shard(p, 0, 2);
 	play_for(p, NOTICE_MS);
@@ -784,10 +749,9 @@ static void replay_to_restarted(struct play *p, int group, const struct past_mes
 }
 
 /* Both leaders compact their logs while the handoff is open, and restart after it has finished. */
-static void replay_handoff(struct play *p, lane_set set, int64_t n)
+static void replay_handoff(struct play *p, lane_set, int64_t)
 {
 	enum { WRITES_MOST = 25 };
-	(void)set, (void)n;
 	play_cut_one_way(p, group_nodes(1), group_nodes(2));
 	move_shard(p, 0, 2);
 	play_for(p, NOTICE_MS);
@@ -803,10 +767,9 @@ static void replay_handoff(struct play *p, lane_set set, int64_t n)
 }
 
 /* Shard 0 changes groups, and both crash when the nth turn of their exchange is delivered. */
-static void crash_at_turn(struct play *p, lane_set set, int64_t turns)
+static void crash_at_turn(struct play *p, lane_set, int64_t turns)
 {
 	lane_set both = group_nodes(1) | group_nodes(2);
-	(void)set;
 	move_shard(p, 0, 3 - owner_now(shard_world(p), 0));
 	await_turns(p, (int)turns);
 	scene_restart(p, both);
@@ -823,16 +786,14 @@ static void tear_compaction(struct play *p, lane_set leader, int64_t most)
 /* The crash sweep concerns the first node of the group that serves shard 0. */
 static int swept_node(struct play *p) { return GROUP_SIZE * owner_now(shard_world(p), 0); }
 
-static void compact_swept_log(struct play *p, int64_t round)
+static void compact_swept_log(struct play *p, int64_t)
 {
 	enum { WRITES_MOST = 15 };
-	(void)round;
 	kv_write_until_replica_compacts(p, new_client(p), swept_node(p), WRITES_MOST);
 }
 
-static const struct op *begin_swept_write(struct play *p, int64_t round)
+static const struct op *begin_swept_write(struct play *p, int64_t)
 {
-	(void)round;
 	struct kv_client *c = new_client(p);
 	struct kv_op *write = kv_write(p, c, SHARD_COUNT); /* in the shard of key 0 */
 	const struct op *request = kv_try(p, write, lane_first(leader_of(p, group_of(swept_node(p)))));
@@ -850,9 +811,8 @@ static void write_through_swept(struct play *p, int64_t round)
 	play_heal(p);
 }
 
-static void crash_after_snapshot(struct play *p, lane_set set, int64_t n)
+static void crash_after_snapshot(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	sweep_crashes(p, &(struct crash_sweep){ .node = swept_node(p), .reach = compact_swept_log,
 		.begin = begin_swept_write, .write = write_through_swept });
 }
@@ -864,15 +824,13 @@ static int some_leader(struct play *p)
 	return raft_leader(w->raft[storm_now(p) / (170 * NS_PER_MS) % w->groups], p);
 }
 
-static void list_keys(struct play *p, void *arg)
+static void list_keys(struct play *p, void *)
 {
-	(void)arg;
 	play_send_body(p, -1, play_one(p, scene_all(p) & ~group_nodes(0)), SLICE("{\"type\":\"keys\"}"), PROBE_MS);
 }
 
-static void storm(struct play *p, lane_set set, int64_t ms)
+static void storm(struct play *p, lane_set, int64_t ms)
 {
-	(void)set;
 	kv_of(p)->storm_clients = 4;
 	storm_at(p, ms / 2, list_keys, NULL);
 	admin_shuffle(p, 1, 6, ms, (int)swarm_range(p, "keys", 1, 2, KV_KEYS)); /* the keys of kv_storm */

@@ -190,27 +190,24 @@ void shard_tear_saves(struct play *p)
 	shard_need_readable(p);
 }
 
-static const struct op *begin_join(struct play *p, int64_t round)
+static const struct op *begin_join(struct play *p, int64_t)
 {
-	(void)round;
 	shard_table(p)->members |= last_node(p);
 	const char *body = play_text(p, "{\"type\":\"join\",\"node\":\"%s\"}", play_node_name(p, play_nodes(p) - 1));
 	return play_send_body(p, -1, COORDINATOR, slice_of(body), FAULT_MS);
 }
 
 /* The operator repeats a join, whose reply the crash may have delayed. */
-static void verify_owners(struct play *p, int64_t round)
+static void verify_owners(struct play *p, int64_t)
 {
-	(void)round;
 	play_for(p, SHARD_SETTLE_MS);
 	if (shard_table(p)->members & last_node(p))
 		shard_change(p, JOIN, last_node(p));
 	shard_need_owners(p);
 }
 
-static void leave_again(struct play *p, int64_t round)
+static void leave_again(struct play *p, int64_t)
 {
-	(void)round;
 	shard_change(p, LEAVE, last_node(p));
 }
 

@@ -40,17 +40,15 @@ void shard_next_new(struct play *p, struct op *op, struct rng *rng, struct buf *
 	buf_str(body, shard_ask_put(p, shard_new_key(p, t, in_order != NULL)));
 }
 
-void shard_next_get(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void shard_next_get(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	const struct table *t = shard_table(p);
-	(void)arg;
 	op->node = (int)rng_below(rng, (uint64_t)play_nodes(p));
 	buf_str(body, shard_ask_get(p, t->key[rng_below(rng, t->n)]));
 }
 
-void shard_see_answer(struct play *p, struct op *op, void *arg)
+void shard_see_answer(struct play *p, struct op *op, void *)
 {
-	(void)arg;
 	need_keys(p, op);
 	shard_table(p)->silence |= op_is_owed(p, op);
 }

@@ -19,10 +19,9 @@ static const struct op *ask_place(struct play *p, const char *key, int node)
 }
 
 /* With the same keys in the table, it chooses the same ones again. */
-void shard_place(struct play *p, lane_set set, int64_t n)
+void shard_place(struct play *p, lane_set, int64_t n)
 {
 	struct table *t = shard_table(p);
-	(void)set;
 	size_t written;
 	const char **keys = shard_written_keys(p, &written);
 	n = (size_t)n < written ? n : (int64_t)written;
@@ -36,10 +35,9 @@ void shard_place(struct play *p, lane_set set, int64_t n)
 }
 
 /* Each node is assigned a key that is written only afterwards. n1 may refuse that. */
-void shard_place_unwritten(struct play *p, lane_set set, int64_t n)
+void shard_place_unwritten(struct play *p, lane_set, int64_t)
 {
 	struct table *t = shard_table(p);
-	(void)set, (void)n;
 	t->placed = arena_alloc(play_arena(p), (size_t)play_nodes(p) * sizeof *t->placed);
 	t->place = arena_alloc(play_arena(p), (size_t)play_nodes(p) * sizeof *t->place);
 	t->placed_n = 0;
@@ -61,10 +59,9 @@ static uint64_t last_placement(struct play *p, const char *key)
 	return last;
 }
 
-void shard_need_placed(struct play *p, lane_set set, int64_t n)
+void shard_need_placed(struct play *p, lane_set, int64_t)
 {
 	const struct table *t = shard_table(p);
-	(void)set, (void)n;
 	for (size_t i = 0; i < t->placed_n; i++) {
 		int keeper = shares_keeper(t->now, t->placed[i]);
 		uint64_t kill = 0;

@@ -165,7 +165,7 @@ static const char *why_lost(struct play *p, const struct trail *t, const struct 
 		holder, asked);
 }
 
-static _Noreturn void fail_lost(struct play *p, const struct op *put, const struct op *get)
+[[noreturn]] static void fail_lost(struct play *p, const struct op *put, const struct op *get)
 {
 	const struct op *change = change_since(p, put, get);
 	struct trail t = follow_key(p, put, get);

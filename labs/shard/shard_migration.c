@@ -89,12 +89,11 @@ void shard_begin_day(struct play *p)
 	shard_ask_many(p, shard_next_new, FEW, NULL);
 }
 
-void shard_next_known(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void shard_next_known(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
 	struct table *t = shard_table(p);
 	bool write = rng_below(rng, 2) != 0;
 	const char *key = t->key[rng_below(rng, rng_below(rng, 2) ? HOT : t->n)];
-	(void)op, (void)arg;
 	buf_str(body, write ? shard_ask_put(p, key) : shard_ask_get(p, key));
 }
 
@@ -115,11 +114,10 @@ void shard_next_moving(struct play *p, struct op *op, struct rng *rng, struct bu
 }
 
 /* In a storm, the operator repeats a change that has failed, a few times. It may already have taken effect. */
-int64_t shard_repeat_change(struct play *p, struct op *op, void *arg)
+int64_t shard_repeat_change(struct play *p, struct op *op, void *)
 {
 	enum { TRIES = 3, PAUSE_MS = 50 };
 	int tries = 1;
-	(void)arg;
 	for (const struct op *earlier = op->before; earlier; earlier = earlier->before)
 		tries++;
 	return play_test(p)->storms && op->client == 1 && op->status != OP_OK && tries < TRIES ? PAUSE_MS : -1;
@@ -167,9 +165,8 @@ static void next_last(struct play *p, struct op *op, struct rng *rng, struct buf
 	buf_str(body, shard_ask_get(p, r->key[r->asked++ % r->n]));
 }
 
-static void last_ended(struct play *p, struct op *op, void *arg)
+static void last_ended(struct play *p, struct op *op, void *)
 {
-	(void)arg;
 	need_keys(p, op);
 	shard_table(p)->silence |= op->status != OP_OK;
 }

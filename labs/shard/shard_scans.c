@@ -33,7 +33,7 @@ static const char *first_without(struct play *p, const json_t *keys, const json_
 	return "";
 }
 
-static _Noreturn void fail_scan(struct play *p, const struct op *op, const char *wanted)
+[[noreturn]] static void fail_scan(struct play *p, const struct op *op, const char *wanted)
 {
 	const json_t *seen = json_get(play_answer(p, op), "keys"), *right = play_json(p, slice_of(wanted));
 	const char *more = first_without(p, seen, right), *less = first_without(p, right, seen);
@@ -69,13 +69,12 @@ static void need_scan(struct play *p, int node, const char *from, const char *to
 }
 
 /* Any key may be a boundary, so each of n consecutive keys begins and ends a scan. Other bounds are no keys at all. */
-void shard_scan_edges(struct play *p, lane_set set, int64_t n)
+void shard_scan_edges(struct play *p, lane_set, int64_t n)
 {
 	static const char *const ranges[][2] = { { "", "~" }, { "", "a" }, { "~", "~~" }, { "c", "q" }, { "m", "m" },
 		{ "q", "c" } };
 	const struct shares *now = shard_table(p)->now;
 	size_t first = now->n > (size_t)n ? rng_below(play_rng(p), now->n - (size_t)n) : 0;
-	(void)set;
 	for (size_t i = first; i < first + (size_t)n && i < now->n; i++) {
 		const char *key = now->item[i].key;
 		need_scan(p, play_one(p, scene_all(p)), key, play_text(p, "%s0", key));
@@ -85,11 +84,10 @@ void shard_scan_edges(struct play *p, lane_set set, int64_t n)
 		need_scan(p, play_one(p, scene_all(p)), ranges[i][0], ranges[i][1]);
 }
 
-void shard_scan(struct play *p, lane_set set, int64_t n)
+void shard_scan(struct play *p, lane_set, int64_t n)
 {
 	const struct table *t = shard_table(p);
 	int64_t began = play_now(p);
-	(void)set;
 	play_cost_begins(p);
 	for (int64_t i = 0; i < n && t->now->n; i++) {
 		size_t first = rng_below(play_rng(p), t->now->n), end = first + 5 + rng_below(play_rng(p), 10);
@@ -133,7 +131,7 @@ static const char *why_incomplete(struct play *p, const struct op *scan)
 	return NULL;
 }
 
-static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, const struct op *put, const char *key,
+[[noreturn]] static void fail_live_scan(struct play *p, const struct op *scan, const struct op *put, const char *key,
 	const char *what)
 {
 	struct finding_claim claim = CLAIM_WRONG(scan->return_seq, "listed it wrongly");
@@ -187,13 +185,12 @@ static void need_stored_keys(struct play *p, const struct op *scan, const struct
 }
 
 /* As `fill`, while a client of each node scans the whole table again and again. These scans may fail or time out. */
-void shard_fill_and_scan(struct play *p, lane_set set, int64_t n)
+void shard_fill_and_scan(struct play *p, lane_set, int64_t n)
 {
 	static const char all[] = "{\"type\":\"scan\",\"from\":\"a\",\"to\":\"~\"}";
 	struct table *t = shard_table(p);
 	struct op *scan[NODES_MAX] = { NULL };
 	int64_t keys = n * lane_set_count(t->members);
-	(void)set;
 	play_workload_start(p, &(struct workload){ .clients = CLIENTS, .count = keys, .next = shard_next_new,
 		.done = shard_see_answer,
 		.stop = &t->silence });
@@ -211,11 +208,10 @@ void shard_fill_and_scan(struct play *p, lane_set set, int64_t n)
 }
 
 /* Checks the scans of fill_and_scan, which are the only ones that began before the first look. */
-void shard_need_live_scans(struct play *p, lane_set set, int64_t n)
+void shard_need_live_scans(struct play *p, lane_set, int64_t)
 {
 	const struct op **put = puts_by_key(p);
 	size_t checked = 0;
-	(void)set, (void)n;
 	FOR_OPS(op, p, NULL) {
 		if (!op_is(op, "scan") || op->status != OP_OK || op->call_seq > shard_table(p)->now->list[0]->call_seq)
 			continue;
@@ -227,12 +223,11 @@ void shard_need_live_scans(struct play *p, lane_set set, int64_t n)
 }
 
 /* New keys make ranges split, while other clients scan the table or a part of it, and overwrite old keys. */
-void shard_next_growing(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void shard_next_growing(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	enum { PUT, GET, SCAN, OVERWRITE, SCAN_PART, KINDS };
 	struct table *t = shard_table(p);
 	char from = (char)('a' + rng_below(rng, 20));
-	(void)arg;
 	switch (swarm_operation(p, rng, (const unsigned[KINDS]){ 12, 3, 3, 3, 2 }, KINDS)) {
 	case PUT:
 		t->skipped += op->status == OP_SKIPPED;

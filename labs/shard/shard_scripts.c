@@ -7,21 +7,18 @@
 #include "weather.h"
 
 /* So many keys for each node that belongs. */
-static void fill(struct play *p, lane_set set, int64_t n)
+static void fill(struct play *p, lane_set, int64_t n)
 {
-	(void)set;
 	shard_ask_many(p, shard_next_new, n * lane_set_count(shard_table(p)->members), NULL);
 }
 
-static void fill_in_order(struct play *p, lane_set set, int64_t n)
+static void fill_in_order(struct play *p, lane_set, int64_t n)
 {
-	(void)set;
 	shard_ask_many(p, shard_next_new, n * lane_set_count(shard_table(p)->members), p);
 }
 
-static void get(struct play *p, lane_set set, int64_t n)
+static void get(struct play *p, lane_set, int64_t n)
 {
-	(void)set;
 	shard_ask_many(p, shard_next_get, n, NULL);
 	shard_need_found(p);
 }
@@ -43,34 +40,30 @@ static void need_value(struct play *p, const char *key)
 }
 
 /* Each key gets a new value, and is read at once. */
-static void read_back(struct play *p, lane_set set, int64_t n)
+static void read_back(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	for (size_t i = 0; i < shard_table(p)->n; i++)
 		need_value(p, shard_table(p)->key[i]);
 }
 
 /* Gives the first n keys values that a careless node takes for none, or cuts short. */
-static void put_extremes(struct play *p, lane_set set, int64_t n)
+static void put_extremes(struct play *p, lane_set, int64_t n)
 {
 	static const int64_t values[] = { 0, -1, LARGEST_EXACT_INT, -LARGEST_EXACT_INT };
-	(void)set;
 	for (size_t i = 0; i < (size_t)n && !shard_table(p)->skipped; i++)
 		shard_put_value(p, shard_table(p)->key[i], values[i % ARRAY_LEN(values)]);
 }
 
 /* A node that takes a missing key for 0 sees no change in this put. */
-static void put_new_zero(struct play *p, lane_set set, int64_t n)
+static void put_new_zero(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	shard_put_value(p, shard_new_key(p, shard_table(p), false), 0);
 }
 
 /* For each of n keys, n1 gets the same put twice, and another node overwrites the key in between. */
-static void restore_values(struct play *p, lane_set set, int64_t n)
+static void restore_values(struct play *p, lane_set, int64_t n)
 {
 	int last = play_nodes(p) - 1;
-	(void)set;
 	for (int64_t i = 0; i < n; i++) {
 		const char *key = shard_table(p)->key[i], *put = shard_ask_put(p, key);
 		need_answer(p, play_ask(p, 0, "%s", put));
@@ -86,18 +79,16 @@ static void next_in_turn(struct play *p, struct op *op, struct rng *rng, struct 
 	buf_str(body, shard_ask_get(p, shard_table(p)->key[(*(size_t *)asked)++]));
 }
 
-void shard_get_all(struct play *p, lane_set set, int64_t n)
+void shard_get_all(struct play *p, lane_set, int64_t)
 {
 	size_t asked = 0;
-	(void)set, (void)n;
 	shard_ask_many(p, next_in_turn, (int64_t)shard_table(p)->n, &asked);
 	shard_need_found(p);
 }
 
 /* Its keeper is asked, and all who have to ask that one. */
-static void ask_unknown(struct play *p, lane_set set, int64_t n)
+static void ask_unknown(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	for (int i = 0; i < play_nodes(p); i++) {
 		const struct op *op = play_ask(p, i, "{\"type\":\"get\",\"key\":\"eve\"}");
 		if (op->status == OP_FAILED && op->code == ERROR_NO_KEY)
@@ -112,10 +103,9 @@ static void ask_unknown(struct play *p, lane_set set, int64_t n)
 	}
 }
 
-void shard_look(struct play *p, lane_set set, int64_t n)
+void shard_look(struct play *p, lane_set, int64_t)
 {
 	struct table *t = shard_table(p);
-	(void)set, (void)n;
 	t->before = t->now;
 	t->now = shares_look(p, "keys", "keys");
 	size_t written = t->n;
@@ -128,9 +118,8 @@ void shard_look(struct play *p, lane_set set, int64_t n)
 void shard_need_owners(struct play *p) { shard_look(p, 0, 0); }
 
 /* What goes to the last node takes longer than a word to n1: who says "done" too early is found out. */
-static void slow(struct play *p, lane_set set, int64_t n)
+static void slow(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	weather_begin(p, "latency n2,n3,n4 > n5 60ms");
 }
 
@@ -149,23 +138,20 @@ void shard_change(struct play *p, bool joins, lane_set node)
 	need_answer(p, op);
 }
 
-static void join(struct play *p, lane_set set, int64_t n)
+static void join(struct play *p, lane_set set, int64_t)
 {
-	(void)n;
 	shard_change(p, true, set);
 }
 
-static void leave(struct play *p, lane_set set, int64_t n)
+static void leave(struct play *p, lane_set set, int64_t)
 {
-	(void)n;
 	shard_change(p, false, set);
 }
 
 /* Members leave until two remain, so that hundreds of keys move from one node to another. */
-static void drain(struct play *p, lane_set set, int64_t n)
+static void drain(struct play *p, lane_set set, int64_t)
 {
 	enum { REMAINING = 2, GETS = 100 };
-	(void)n;
 	for (int node = play_nodes(p) - 1; node >= REMAINING; node--)
 		shard_change(p, false, lane_bit(node));
 	shard_look(p, set, 0);
@@ -173,18 +159,16 @@ static void drain(struct play *p, lane_set set, int64_t n)
 }
 
 /* The bounds on balance and on moves hold only for many keys. */
-static void even(struct play *p, lane_set set, int64_t percent)
+static void even(struct play *p, lane_set, int64_t percent)
 {
-	(void)set;
 	need_balance(p, shard_table(p)->now, shard_table(p)->members, shard_table(p)->skipped ? 0 : (double)percent / 100);
 }
 
 /* One part of n, and so many percent more; n is the number of nodes that shared the keys when they were most. */
-static void few_moves(struct play *p, lane_set set, int64_t more)
+static void few_moves(struct play *p, lane_set, int64_t more)
 {
 	const struct table *t = shard_table(p);
 	int now = 0, before = 0;
-	(void)set;
 	for (int i = 0; i < play_nodes(p); i++) {
 		now += t->now->kept[i] != 0;
 		before += t->before->kept[i] != 0;
@@ -218,9 +202,8 @@ void shard_need_share(struct play *p, lane_set set, int64_t more)
 			CLAIM_WRONG(t->now->list[last]->return_seq, "lists no keys") });
 }
 
-void shard_prove(struct play *p, lane_set set, int64_t n)
+void shard_prove(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	need_proof(p, shard_table(p)->now, shard_ask_get);
 }
 

@@ -297,10 +297,9 @@ static bool went_to_slow_host(const struct slow_call *c)
 	return proxied(c->op)->attempts && proxied(c->op)->first_host == c->slow_host;
 }
 
-static bool has_ended_or_is_slow(struct play *p, void *arg)
+static bool has_ended_or_is_slow(struct play *, void *arg)
 {
 	const struct slow_call *c = arg;
-	(void)p;
 	return c->op->status != OP_PENDING || went_to_slow_host(c);
 }
 
@@ -858,10 +857,9 @@ static void begin(struct play *p)
 	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 }
 
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	uint64_t dice = rng_below(rng, 10);
-	(void)arg;
 	if (dice == 0) {
 		write_update(p, op, rng, body);
 	} else if (dice == 1 && swarm_option(p, "faulty hosts")) {
@@ -1062,9 +1060,8 @@ static void read_live_call(struct play *p, struct op *op)
 }
 
 /* The load configures a sidecar that has never had an update. Any later update is the user's. */
-static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	if (history_count(play_history(p)) == 1 && !event_after(p, 0, EVENT_CALL, "update"))
 		write_first_update(p, body);
 	else

@@ -160,7 +160,7 @@ static const struct config *stale_listing(struct play *p, const struct config *k
 	return NULL;
 }
 
-static _Noreturn void fail_unlisted(struct play *p, const struct proxied_call *call, const struct config *known,
+[[noreturn]] static void fail_unlisted(struct play *p, const struct proxied_call *call, const struct config *known,
 	const struct event *e)
 {
 	const struct config *stale = stale_listing(p, known, e->dst);

@@ -72,7 +72,7 @@ enum { LATEST_TIMEOUT_MS = 2 * ATTEMPT_MS };
 
 /* Adds the attempt as {a}, its call as {x} and its host as {y}. {z} is the configuration unless it is given, and {w}
  * the first of `others`. */
-static _Noreturn void fail_as(struct play *p, const struct wording *as, const struct attempt *a, lane_set others,
+[[noreturn]] static void fail_as(struct play *p, const struct wording *as, const struct attempt *a, lane_set others,
 	struct facts f)
 {
 	f.at[0] = a->sent->seq;

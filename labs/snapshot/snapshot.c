@@ -507,10 +507,9 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
-static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	unsigned snapshots = play_test(p)->part != tests[0].part;
-	(void)arg;
 	if (!op->before) {
 		branches_next(p, op, rng, body, (unsigned[]){ 20, 5, snapshots, 0, 0 });
 		return;
@@ -521,10 +520,9 @@ static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct 
 }
 
 /* A client that has started a snapshot collects it from each node. */
-static int64_t then_collect(struct play *p, struct op *op, void *arg)
+static int64_t then_collect(struct play *p, struct op *op, void *)
 {
 	enum { MARKERS_MS = 300 };
-	(void)arg;
 	if (op->status == OP_OK && op_is(op, "snapshot"))
 		return MARKERS_MS;
 	return op_is(op, "collect") && op->node + 1 < play_nodes(p) ? 0 : -1;

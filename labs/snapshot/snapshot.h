@@ -58,7 +58,7 @@ struct snapshot *snapshot_find(const struct epoch *, int64_t id);
 void need_not_premature(struct play *, const struct snapshot *, const struct op *collect);
 bool snapshot_has_sent_all_markers(struct play *, const struct snapshot *);
 /* Fails the test because `collect` is still refused, and names the marker that is missing. */
-_Noreturn void snapshot_fail_incomplete(struct play *, const struct snapshot *, const struct op *collect);
+[[noreturn]] void snapshot_fail_incomplete(struct play *, const struct snapshot *, const struct op *collect);
 /* Checks a successful `collect`, after the snapshot has completed on all nodes. Sets the node's `restored`. */
 void need_consistent_cut(const struct epoch *, struct play *, struct snapshot *, const struct op *collect);
 

@@ -374,9 +374,8 @@ void branches_spend_all(struct play *p, int from, int to)
 				"including the deposits that it has received?");
 }
 
-static bool is_drained(struct play *p, void *arg)
+static bool is_drained(struct play *p, void *)
 {
-	(void)arg;
 	return branches_of(p)->in_flight <= 0;
 }
 
@@ -552,9 +551,8 @@ void branches_restore_early(struct play *p, const struct snapshot *s)
 		restore_node(p, i, s);
 }
 
-static bool has_sent_deposits(struct play *p, void *arg)
+static bool has_sent_deposits(struct play *p, void *)
 {
-	(void)arg;
 	return branches_of(p)->unsent <= 0;
 }
 

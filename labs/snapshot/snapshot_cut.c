@@ -301,7 +301,7 @@ static const struct deposit *next_incoming(const struct local_state *c, const st
 	return d;
 }
 
-static _Noreturn void fail_not_in_flight(const struct local_state *c, int from)
+[[noreturn]] static void fail_not_in_flight(const struct local_state *c, int from)
 {
 	const char *list = "";
 	for (const struct deposit *d = c->epoch->deposits; (d = next_incoming(c, d, from)); d = d->older)

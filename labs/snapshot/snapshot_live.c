@@ -34,7 +34,7 @@ void snapshot_live_request(struct play *p, struct op *op)
 		live_exclude(p, op, "a snapshot has the ID of one from before a restore, but the lesson never reuses IDs");
 }
 
-static _Noreturn void stop_at_rollback(struct play *p)
+[[noreturn]] static void stop_at_rollback(struct play *p)
 {
 	play_unknown(p, "the lesson assumes that all nodes restore one complete snapshot, with the same new epoch, before "
 		"any of them goes on");

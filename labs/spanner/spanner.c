@@ -580,9 +580,8 @@ static void repeat_old_grant(struct play *p)
 	play_heal(p);
 }
 
-static bool has_ended(struct play *p, void *op)
+static bool has_ended(struct play *, void *op)
 {
-	(void)p;
 	return (*(const struct op **)op)->status != OP_PENDING;
 }
 

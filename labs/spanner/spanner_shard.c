@@ -194,7 +194,7 @@ static const struct op *find_decisive(struct play *p, const struct op *op, const
 	return found;
 }
 
-static _Noreturn void fail_reply(struct model *m, const struct op *op, struct demand_on_reply d)
+[[noreturn]] static void fail_reply(struct model *m, const struct op *op, struct demand_on_reply d)
 {
 	struct play *p = m->play;
 	const struct op *decisive = find_decisive(p, op, d.decisive);
@@ -488,27 +488,24 @@ void shard_keep_old_records(struct play *p)
 	check_read(m, 0, m->clock);
 }
 
-static const struct op *begin_prewrite(struct play *p, int64_t round)
+static const struct op *begin_prewrite(struct play *p, int64_t)
 {
 	struct write *w = new_write(model_of(p));
-	(void)round;
 	w->key = 0;
 	return play_send(p, ORACLE, "%s", prewrite_request(p, w->key, w->value, w->start_ts, w->primary));
 }
 
-static void repeat_prewrite(struct play *p, int64_t round)
+static void repeat_prewrite(struct play *p, int64_t)
 {
 	struct model *m = model_of(p);
-	(void)round;
 	m->has_crashed = true;
 	check_prewrite(m, &m->writes[m->n - 1]);
 	check_read(m, 0, m->clock + 1);
 }
 
-static void commit_latest(struct play *p, int64_t round)
+static void commit_latest(struct play *p, int64_t)
 {
 	struct model *m = model_of(p);
-	(void)round;
 	check_commit(m, &m->writes[m->n - 1]);
 }
 

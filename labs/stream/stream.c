@@ -137,30 +137,26 @@ static struct stream_job *restored_job(struct play *p)
 	return play_data(p) ? play_data(p) : stream_new(p, WITH_WATERMARKS | WITH_LATE_EVENTS);
 }
 
-static void send_first_barrier(struct play *p, int64_t round)
+static void send_first_barrier(struct play *p, int64_t)
 {
-	(void)round;
 	flow(restored_job(p), 1);
 	stream_trigger(restored_job(p), FIRST_SOURCE);
 }
 
 /* The coordinator never learns whether this checkpoint was saved. */
-static const struct op *send_last_barrier(struct play *p, int64_t round)
+static const struct op *send_last_barrier(struct play *p, int64_t)
 {
-	(void)round;
 	return play_send(p, SECOND_SOURCE, "{\"type\":\"checkpoint\",\"id\":%lld}",
 		(long long)restored_job(p)->started.checkpoint);
 }
 
-static void restore_all(struct play *p, int64_t round)
+static void restore_all(struct play *p, int64_t)
 {
-	(void)round;
 	recover(restored_job(p), 0);
 }
 
-static void complete_checkpoint(struct play *p, int64_t round)
+static void complete_checkpoint(struct play *p, int64_t)
 {
-	(void)round;
 	flow(restored_job(p), 1);
 	stream_checkpoint(restored_job(p));
 }
@@ -648,9 +644,8 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
-static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	if (op->node == 0)
 		buf_str(body, "{\"type\":\"results\"}");
 	else

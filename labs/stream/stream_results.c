@@ -187,7 +187,7 @@ static int rule_of_sum(const struct comparison *c)
 	return is_as_restored ? RULE_CONSISTENT_RESTORE : RULE_EXACTLY_ONCE;
 }
 
-static _Noreturn void fail_row(const struct comparison *c, enum finding_kind kind, int lesson_rule, const char *rule,
+[[noreturn]] static void fail_row(const struct comparison *c, enum finding_kind kind, int lesson_rule, const char *rule,
 	const char *expected, const char *hint)
 {
 	struct play *p = c->j->p;

@@ -75,9 +75,8 @@ static void pause_for(struct play *p, int node, int64_t ms)
 	play_resume(p, node);
 }
 
-static void heal(struct play *p, void *arg)
+static void heal(struct play *p, void *)
 {
-	(void)arg;
 	play_heal(p);
 }
 

@@ -155,7 +155,7 @@ static int rule_of_forgery(struct play *p, const struct tallies *ts, const struc
 	return event_is(p, forged, "gossip") ? RULE_RELAYED : RULE_AUTHENTICATION;
 }
 
-static _Noreturn void fail_vote(struct play *p, const struct tallies *ts, const struct wording *as,
+[[noreturn]] static void fail_vote(struct play *p, const struct tallies *ts, const struct wording *as,
 	const struct event *e, const struct tally *v, uint64_t earlier, const char *detail)
 {
 	(generated_fail_as)(p, ts->history, as, (struct facts){

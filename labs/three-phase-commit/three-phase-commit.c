@@ -120,7 +120,7 @@ static int rule_of_blocking(struct play *p, bool has_restarted)
 	return down == lane_bit(COORDINATOR) ? RULE_TERMINATION : RULE_BACKUP_FAILURE;
 }
 
-static _Noreturn void fail_blocked(struct play *p, const struct op *op)
+[[noreturn]] static void fail_blocked(struct play *p, const struct op *op)
 {
 	static const struct wording
 		survivor = { "Liveness: operational participants decide without the crashed nodes",
@@ -144,10 +144,9 @@ static _Noreturn void fail_blocked(struct play *p, const struct op *op)
 		.lesson_rule = rule_of_blocking(p, has_restarted), .claims = { CLAIM_NEVER(op->node, "keeps it locked") });
 }
 
-static void need_unblocked(struct play *p, lane_set nodes, int64_t n)
+static void need_unblocked(struct play *p, lane_set nodes, int64_t)
 {
 	const struct op *ops[ACCOUNTS] = { NULL };
-	(void)n;
 	for (int account = 0; account < ACCOUNTS; account++)
 		if (nodes & lane_bit(1 + account % (play_nodes(p) - 1)))
 			ops[account] = ask_balance(p, account);
@@ -171,9 +170,8 @@ static void probe(struct play *p, lane_set node, int64_t ms)
 }
 
 /* Restarts every node. All must then answer, and the balances must add up. */
-static void audit(struct play *p, lane_set set, int64_t n)
+static void audit(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	play_calm(p);
 	need_unblocked(p, scene_all(p), 0);
 	const struct op *read = play_ask(p, COORDINATOR, "{\"type\":\"read\"}");
@@ -216,10 +214,9 @@ static void make_traffic(struct play *p, lane_set two, int64_t count)
 	}
 }
 
-static void need_outcome(struct play *p, lane_set set, int64_t n)
+static void need_outcome(struct play *p, lane_set, int64_t)
 {
 	const struct op *op = world_of(p)->transfer;
-	(void)set, (void)n;
 	play_wait(p, op);
 	if (op->status != OP_OK && op->code != UNAVAILABLE && op->code != INSUFFICIENT_FUNDS)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: the coordinator decides without a crashed participant",
@@ -262,17 +259,15 @@ static void at_precommit(struct play *p, lane_set node, int64_t n) { (void)n, ne
 static void at_decide(struct play *p, lane_set node, int64_t n) { (void)n, need_step(p, node, "decide"); }
 static void reach(struct play *p, lane_set nodes, int64_t n) { (void)n, world_of(p)->reached = nodes; }
 
-static void crash(struct play *p, lane_set node, int64_t n)
+static void crash(struct play *p, lane_set node, int64_t)
 {
-	(void)n;
 	crash_node(p, lane_first(node), world_of(p)->reached);
 	world_of(p)->reached = 0;
 }
 
 /* The node crashes in the step that it has just taken, between two files if it wrote several. */
-static void tear(struct play *p, lane_set node, int64_t n)
+static void tear(struct play *p, lane_set node, int64_t)
 {
-	(void)n;
 	crash_node(p, lane_first(node), 0);
 	if (play_supports(p, EXACT_STEPS, "the crashes between two saves") && !play_is_partial(p) &&
 		play_watch_writes(p, node))
@@ -280,9 +275,8 @@ static void tear(struct play *p, lane_set node, int64_t n)
 }
 
 /* The participants vote, crash and restart so quickly that their questions reach n1 before their votes do. */
-static void overtake_votes(struct play *p, lane_set participants, int64_t n)
+static void overtake_votes(struct play *p, lane_set participants, int64_t)
 {
-	(void)n;
 	int account = account_of(lane_first(participants));
 	int64_t before = bank_need_balance(p, account);
 	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
@@ -307,10 +301,9 @@ static void overtake_votes(struct play *p, lane_set participants, int64_t n)
 }
 
 /* One participant votes, restarts and asks the other, whose prepare is still in flight. That one then restarts too. */
-static void overtake_prepare(struct play *p, lane_set two, int64_t n)
+static void overtake_prepare(struct play *p, lane_set two, int64_t)
 {
 	lane_set late = two & (two - 1), early = two & ~late;
-	(void)n;
 	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
 	play_latency(p, lane_bit(COORDINATOR), late, MAX_DELAY_MS - 1, 0, DIST_CONSTANT);
 	begin_transfer(p, two, 0);
@@ -323,13 +316,12 @@ static void overtake_prepare(struct play *p, lane_set two, int64_t n)
 
 /* n1 restarts, and asks for an account whose participant has missed the commit. Only the new balance covers the second
  * transfer, so it may get error 11, but not error 22. */
-static void spend_locked_funds(struct play *p, lane_set two, int64_t n)
+static void spend_locked_funds(struct play *p, lane_set two, int64_t)
 {
 	enum { AMOUNT = 77 };
 	lane_set payee = two & (two - 1), payer = two & ~payee;
 	int from = account_of(lane_first(payer)), to = account_of(lane_first(payee));
 	int64_t before = bank_need_balance(p, to);
-	(void)n;
 	begin_transfer(p, two, AMOUNT);
 	need_step(p, lane_bit(COORDINATOR), "decide");
 	crash_node(p, COORDINATOR, payer);
@@ -361,9 +353,8 @@ static void begin_other_transfer(struct play *p, lane_set two, int64_t amount)
 }
 
 /* n1 restarts while yes votes are in flight. They arrive just before the votes on an overdraft of another account. */
-static void deliver_old_votes(struct play *p, lane_set two, int64_t n)
+static void deliver_old_votes(struct play *p, lane_set two, int64_t)
 {
-	(void)n;
 	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
 	play_latency(p, two, lane_bit(COORDINATOR), MAX_DELAY_MS - 1, 0, DIST_CONSTANT);
 	begin_transfer(p, two, 1);
@@ -384,11 +375,10 @@ static void deliver_old_votes(struct play *p, lane_set two, int64_t n)
 }
 
 /* The accounts of an undecided transfer must be unlocked in time, while others on the same nodes stay busy. */
-static void need_unblocked_under_load(struct play *p, lane_set two, int64_t n)
+static void need_unblocked_under_load(struct play *p, lane_set two, int64_t)
 {
 	const struct op *undecided = world_of(p)->transfer;
 	const struct op *op = ask_balance(p, account_of(lane_first(two)));
-	(void)n;
 	while (op->status == OP_PENDING) {
 		make_traffic(p, two, 1);
 		play_for(p, MAX_DELAY_MS);
@@ -406,9 +396,8 @@ static void need_unblocked_under_load(struct play *p, lane_set two, int64_t n)
 }
 
 /* Unlike at-decide, this demands nothing: the participants may finish before a slow coordinator. */
-static void await_decide(struct play *p, lane_set node, int64_t n)
+static void await_decide(struct play *p, lane_set node, int64_t)
 {
-	(void)n;
 	wait_for_step(p, node, "decide", RESOLVE_MS / 2);
 }
 

@@ -73,7 +73,7 @@ static bool is_commit(const struct event *decide)
 	return field_is_true(decide->text, "commit");
 }
 
-static _Noreturn void fail_format(struct play *p, const struct event *e, const char *problem)
+[[noreturn]] static void fail_format(struct play *p, const struct event *e, const char *problem)
 {
 	(play_fail_as)(p, &malformed, &(struct facts){ .at = { e->seq }, .text = { play_quote(p, e->text), problem,
 		trace_type_name(play_trace(p), e->type).s } });

@@ -45,42 +45,37 @@ static enum overlay overlay_of_part(const struct play *p)
 	return OVERLAY_MESH;
 }
 
-static void broadcast(struct play *p, lane_set nodes, int64_t n)
+static void broadcast(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	broadcast_from_all(p, overlay_of_part(p));
 }
 
-static void route(struct play *p, lane_set nodes, int64_t n)
+static void route(struct play *p, lane_set, int64_t)
 {
-	(void)nodes, (void)n;
 	route_all_pairs(p, overlay_of_part(p));
 }
 
 /* In real time, a burst would cause false timeouts. Bursts leave room for a few timers per value, of which a node may
  * have 1,024. */
-static void burst(struct play *p, lane_set nodes, int64_t count)
+static void burst(struct play *p, lane_set, int64_t count)
 {
-	(void)nodes;
 	topologies_burst(p, overlay_of_part(p), (int)count);
 }
 
 /* Only two adjacent nodes stay up, so a bypass must cross all the others. The restart gives them new views. */
-static void open_long_gap(struct play *p, lane_set nodes, int64_t n)
+static void open_long_gap(struct play *p, lane_set, int64_t)
 {
 	int first = play_one(p, scene_all(p));
 	lane_set pair = lane_bit(first) | lane_bit((first + 1) % play_nodes(p));
-	(void)nodes, (void)n;
 	scene_kill(p, topologies_live(p));
 	scene_start(p, pair);
 }
 
 /* Flooding a ring in both directions takes about n / 4 hops on average, and in one direction n / 2. */
-static void measure(struct play *p, lane_set nodes, int64_t n)
+static void measure(struct play *p, lane_set, int64_t)
 {
 	const double most_hops[OVERLAY_COUNT] = { [OVERLAY_MESH] = 1, [OVERLAY_RING] = play_nodes(p) / 4.0 + 1,
 		[OVERLAY_GOSSIP] = play_nodes(p) == play_test(p)->nodes ? GOSSIP_MEAN_HOPS : 0 };
-	(void)nodes, (void)n;
 	topologies_measure(p, most_hops[overlay_of_part(p)]);
 }
 
@@ -97,9 +92,8 @@ static void play_script(struct play *p)
 
 /* --- malformed messages. They are derived from requests, so the checker tracks only values sent afterwards --- */
 
-static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_request(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)op, (void)arg;
 	buf_printf(body, "{\"overlay\":\"mesh\",\"value\":%d,", (int)rng_below(rng, FIRST_TRACKED_VALUE));
 	if (rng_below(rng, 2))
 		buf_str(body, "\"type\":\"broadcast\"}");

@@ -419,7 +419,7 @@ static bool all_have_arrived(struct play *p)
 	return true;
 }
 
-static _Noreturn void fail_termination(struct play *p)
+[[noreturn]] static void fail_termination(struct play *p)
 {
 	const struct checker *c = checker(p);
 	const struct transfer *t = c->transfers[0];

@@ -129,9 +129,8 @@ static void fund_payer(struct play *p)
 	play_for(p, IDLE_MS);
 }
 
-static bool has_ended(struct play *p, void *op)
+static bool has_ended(struct play *, void *op)
 {
-	(void)p;
 	return (*(const struct op **)op)->status != OP_PENDING;
 }
 

@@ -89,18 +89,16 @@ static const char *describe(struct play *p, int node)
 	return play_text(p, "%s has reached view %lld", name, (long long)vr_of(p)->reached[node]);
 }
 
-static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
+static const char *why_stale(struct play *p, const struct op *answer, const struct op *, bool)
 {
-	(void)write, (void)lost;
 	const char *name = play_node_name(p, answer->node);
 	if (kv_is_deposed(p, trace_at(play_trace(p), answer->return_seq), "prepare", "view"))
 		return play_text(p, "%s did not know that a later view had begun. Does it send reads through the log?", name);
 	return play_text(p, "does %s send reads through the log, and execute only committed operations, in order?", name);
 }
 
-static const char *why_twice(struct play *p, const struct kv_op *o)
+static const char *why_twice(struct play *p, const struct kv_op *)
 {
-	(void)o;
 	return play_text(p, "is the request in the log twice? Before the primary appends one, it must look in the client "
 		"table, and in the uncommitted end of its log%s", highest_view(p) == 0 ? "" :
 		", including what it has inherited in a view change. Does a backup update that table?");
@@ -135,25 +133,22 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 		"commit it?";
 }
 
-static const char *why_slow(struct play *p, uint64_t crash, uint64_t end)
+static const char *why_slow(struct play *, uint64_t, uint64_t)
 {
-	(void)p, (void)crash, (void)end;
 	return "how long does a backup wait for the primary, and how many views does the change take? A timeout of 300 ms "
 		"is enough";
 }
 
 /* --- steps of the scripts --- */
 
-static void lossy(struct play *p, lane_set set, int64_t percent)
+static void lossy(struct play *p, lane_set, int64_t percent)
 {
-	(void)set;
 	play_loss(p, (uint32_t)percent);
 	play_reorder(p, (uint32_t)percent);
 }
 
-static void duplicate(struct play *p, lane_set set, int64_t percent)
+static void duplicate(struct play *p, lane_set, int64_t percent)
 {
-	(void)set;
 	play_duplicate(p, (uint32_t)percent);
 }
 
@@ -168,11 +163,10 @@ static void burst(struct play *p, lane_set node, int64_t writes)
 	}
 }
 
-static void idle(struct play *p, lane_set set, int64_t ms)
+static void idle(struct play *p, lane_set, int64_t ms)
 {
 	int64_t before = highest_view(p);
 	uint64_t since = trace_count(play_trace(p));
-	(void)set;
 	play_for(p, ms);
 	const struct event *change = message_since(p, since, EVENT_SEND, "start_view_change", scene_all(p), scene_all(p));
 	if (highest_view(p) > before && play_supports(p, EXACT_TIME, "the check that the view stays the same"))
@@ -216,11 +210,10 @@ static void lose_last_messages(struct play *p)
 
 /* The old primary hears one heartbeat of the new view, but its state transfer never arrives. Then the new primary
  * fails, so that the old one must report its log. */
-static void interrupt_transfer(struct play *p, lane_set old, int64_t n)
+static void interrupt_transfer(struct play *p, lane_set old, int64_t)
 {
 	lane_set current = primary(p) & ~old;
 	uint64_t since = trace_count(play_trace(p));
-	(void)n;
 	play_heal(p);
 	play_cut_one_way(p, old, scene_all(p) & ~old);
 	play_for(p, 150);
@@ -260,11 +253,10 @@ static bool lead_again(struct play *p, lane_set old, lane_set backup)
 
 /* One backup acknowledges a burst of operations that the next view discards. These prepare_ok are held until the same
  * primary leads again, and has a new operation that only one other backup has received. */
-static void deliver_old_acks(struct play *p, lane_set old, int64_t n)
+static void deliver_old_acks(struct play *p, lane_set old, int64_t)
 {
 	lane_set slow = play_some(p, scene_all(p) & ~old & ~next_primary(p), 1);
 	lane_set prompt = play_some(p, scene_all(p) & ~old & ~slow, 1);
-	(void)n;
 	hold_acks(p, slow, old, HOLD_MS);
 	prepare_at_one_backup(p, old, slow, DISCARDED_WRITES);
 	bool leads_again = lead_again(p, old, slow);
@@ -281,12 +273,11 @@ static void deliver_old_acks(struct play *p, lane_set old, int64_t n)
 
 /* The same, but the acknowledgements arrive in their own view. That backup's later ones are held, because they might
  * overwrite the op-number that the primary has kept. */
-static void outlive_acks(struct play *p, lane_set old, int64_t n)
+static void outlive_acks(struct play *p, lane_set old, int64_t)
 {
 	lane_set early = play_some(p, scene_all(p) & ~old & ~next_primary(p), 1);
 	lane_set prompt = play_some(p, scene_all(p) & ~old & ~early, 1);
 	uint64_t since = trace_count(play_trace(p));
-	(void)n;
 	prepare_at_one_backup(p, old, early, DISCARDED_WRITES);
 	bool has_acks = message_since(p, since, EVENT_RECV, "prepare_ok", early, old);
 	hold_acks(p, early, old, HOLD_MS);
@@ -298,10 +289,9 @@ static void outlive_acks(struct play *p, lane_set old, int64_t n)
 
 /* The next primary misses two clients' writes to one key, and so executes both when it takes over. A third write tells
  * the other backup that they are committed. */
-static void commit_together(struct play *p, lane_set old, int64_t n)
+static void commit_together(struct play *p, lane_set old, int64_t)
 {
 	enum { KEY = 4, WRITES = 3 };
-	(void)n;
 	scene_alone(p, next_primary(p));
 	for (int i = 0; i < WRITES; i++) {
 		struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
@@ -319,7 +309,7 @@ static bool has_started_view(struct play *p, void *after)
 
 /* A cas reaches the backups, but the primary is cut off before it commits. The retry reaches the next primary when that
  * has inherited the cas, and no backup has acknowledged it in the new view. */
-static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
+static void retry_inherited_request(struct play *p, lane_set old, int64_t)
 {
 	enum { KEY = 3, PREPARE_MS = 50 };
 	static const struct wording refused = { "Exactly-once semantics: an operation takes effect once", VR_PAPER "4.1",
@@ -329,7 +319,6 @@ static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t value = kv_need(p, c, kv_write(p, c, KEY))->value, view = vr_of(p)->view;
 	struct kv_op *o = kv_cas(p, c, KEY, value);
-	(void)n;
 	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = scene_all(p), .to = scene_all(p),
 		.mean_ns = OUTAGE_MS * NS_PER_MS, .type = "prepare_ok" });
 	const struct op *first = kv_try(p, o, lane_first(old));
@@ -364,14 +353,13 @@ static const char *why_not_recovered(struct play *p, int node)
 }
 
 /* Writes until the restarted replica takes part again. */
-static void await_recovery(struct play *p, lane_set node, int64_t n)
+static void await_recovery(struct play *p, lane_set node, int64_t)
 {
 	static const struct wording stuck = { "Liveness: a restarted replica recovers", VR_PAPER "4.3",
 		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}", NULL,
 		.kind = FINDING_LIVENESS, .lesson_rule = RULE_RECOVERY_TIME };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t limit_ms = RECOVER_MS + swarm_recovery_ms(p), deadline_ns = play_now(p) + limit_ms * NS_PER_MS;
-	(void)n;
 	for (; (node &= vr_of(p)->idle) != 0; play_for(p, limit_ms / 50)) {
 		if (play_now(p) > deadline_ns)
 			FAIL_AS(p, &stuck, .n = { limit_ms / 1000 }, .text = { say_nodes(p, node), kv_tell_nodes(p) },
@@ -384,16 +372,14 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 	}
 }
 
-static bool has_recovered(struct play *p, void *unused)
+static bool has_recovered(struct play *p, void *)
 {
-	(void)unused;
 	return !vr_of(p)->failed;
 }
 
-static void need_small_disk(struct play *p, lane_set set, int64_t n)
+static void need_small_disk(struct play *p, lane_set, int64_t)
 {
 	int64_t most = -1;
-	(void)set, (void)n;
 	for (int node = 0; node < play_nodes(p); node++)
 		most = play_storage_bytes(p, node) > most ? play_storage_bytes(p, node) : most;
 	if (storage_is_measured(p, most))
@@ -408,9 +394,8 @@ static void hold_responses(struct play *p, lane_set node, int64_t ms)
 }
 
 /* The replica crashes again while it recovers. Only the responses to its first attempt reach the second one. */
-static void replay_responses(struct play *p, lane_set node, int64_t n)
+static void replay_responses(struct play *p, lane_set node, int64_t)
 {
-	(void)n;
 	scene_kill(p, node);
 	hold_responses(p, node, RECOVER_MS);
 	uint64_t first = trace_count(play_trace(p));
@@ -429,10 +414,9 @@ static void replay_responses(struct play *p, lane_set node, int64_t n)
 
 /* The primary is deposed without knowing it. A backup restarts, and reaches first only that primary, and then all
  * replicas but the new one. */
-static void meet_deposed_primary(struct play *p, lane_set old, int64_t n)
+static void meet_deposed_primary(struct play *p, lane_set old, int64_t)
 {
 	lane_set rest = scene_all(p) & ~old, backup = play_some(p, rest & ~primary(p), 1);
-	(void)n;
 	scene_kill(p, backup);
 	play_cut_off(p, old | backup);
 	uint64_t restart = trace_count(play_trace(p));
@@ -451,9 +435,8 @@ static void meet_deposed_primary(struct play *p, lane_set old, int64_t n)
 }
 
 /* A long log goes through a state transfer, a recovery and a view change. The recovered replica then leads. */
-static void transfer_long_log(struct play *p, lane_set set, int64_t n)
+static void transfer_long_log(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	scene_alone(p, play_some(p, scene_all(p) & ~primary(p) & ~next_primary(p), 1));
 	struct kv_crowd *crowd = kv_crowd_write(p);
 	play_heal(p);
@@ -468,10 +451,9 @@ static void transfer_long_log(struct play *p, lane_set set, int64_t n)
 
 /* For a minute no replica reaches another, while one recovers and the others try to change the view. They get twice as
  * long to resume, because they may have backed off. */
-static void isolate_for_long(struct play *p, lane_set node, int64_t n)
+static void isolate_for_long(struct play *p, lane_set node, int64_t)
 {
 	enum { ISOLATION_MS = 65000 };
-	(void)n;
 	scene_kill(p, node);
 	scene_alone(p, scene_all(p));
 	scene_start(p, node);
@@ -540,9 +522,8 @@ static void watch(struct play *p, const struct event *e)
 	}
 }
 
-static void storm(struct play *p, lane_set set, int64_t n)
+static void storm(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	state_of(p)->storm_end_ns = storm_now(p) + STORM_MS * NS_PER_MS;
 	if (swarm_option(p, "crashes")) {
 		play_note(p, "replicas crash in this seed, but at most a minority is down or recovering");

@@ -24,7 +24,7 @@ static const struct format {
 		VIEW | NONCE },
 };
 
-static _Noreturn void fail_format(struct play *p, const struct vr_message *m, const char *key, const char *what)
+[[noreturn]] static void fail_format(struct play *p, const struct vr_message *m, const char *key, const char *what)
 {
 	static const struct wording malformed = { "Message format: VR messages have the required fields",
 		"the lab's guide", "{x} {y}", "{a} sent {z}, but {w}",

@@ -388,7 +388,7 @@ static lane_set outranked(const struct vr_view *v, const struct vr_message *offe
 	return senders;
 }
 
-static _Noreturn void fail_selection(struct play *p, const struct vr_view *v, const struct vr_message *best)
+[[noreturn]] static void fail_selection(struct play *p, const struct vr_view *v, const struct vr_message *best)
 {
 	const struct vr_message *taken = v->offers;
 	while (taken && !(taken->op == v->start->op && begins_with(v->start, taken)))
@@ -544,7 +544,7 @@ static void check_recovered(struct vr *x, struct play *p, const struct vr_messag
 /* --- the run --- */
 
 /* The claims are each backup's highest acknowledgement. */
-static _Noreturn void fail_early_commit(struct vr *x, struct play *p, const struct vr_message *m)
+[[noreturn]] static void fail_early_commit(struct vr *x, struct play *p, const struct vr_message *m)
 {
 	struct facts f = { .at = { m->e->seq }, .n = { m->commit, majority(p) - 1, x->committed }, .text = { m->type } };
 	for (int i = 0, n = 0; i < play_nodes(p) && n < FINDING_CLAIMS_MAX; i++) {

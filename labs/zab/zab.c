@@ -46,9 +46,8 @@ static lane_set observers(struct play *p)
 /* --- broadcast --- */
 
 /* Synchronization alone could carry every transaction. */
-static void need_proposals(struct play *p, lane_set set, int64_t n)
+static void need_proposals(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	need_sent(p, "propose");
 }
 
@@ -74,7 +73,7 @@ static bool has_caught_up(struct play *p, void *zxid)
 }
 
 /* Every connected node delivers what any node has delivered, without further requests. */
-static void need_delivered(struct play *p, lane_set set, int64_t n)
+static void need_delivered(struct play *p, lane_set, int64_t)
 {
 	static const struct wording
 		unreported = { "Reports: a node reports each delivery", "the lab's guide, part 3",
@@ -89,7 +88,6 @@ static void need_delivered(struct play *p, lane_set set, int64_t n)
 			"the leader then bring it up to date?", .kind = FINDING_LIVENESS,
 			.lesson_rule = RULE_DELIVERY };
 	int64_t last = last_reported(p);
-	(void)set, (void)n;
 	if (!last)
 		FAIL_AS(p, &unreported, .nodes = scene_all(p));
 	if (play_until(p, has_caught_up, &last, SETTLE_MS + swarm_recovery_ms(p)) || !lagging(p, last))
@@ -149,7 +147,7 @@ static void need_local_reads(struct play *p, lane_set nodes, int64_t n)
 
 /* No new transaction follows the restart. A node that has saved its map need not report its deliveries again, so only
  * a local read shows that it has them. */
-static void need_restored(struct play *p, lane_set node, int64_t n)
+static void need_restored(struct play *p, lane_set node, int64_t)
 {
 	static const struct wording forgotten = { "Liveness: a restarted node delivers its history again",
 		"the lab's guide, part 5", "a local read returns {0} within {1} s of the restart, without further writes",
@@ -157,7 +155,6 @@ static void need_restored(struct play *p, lane_set node, int64_t n)
 		.kind = FINDING_LIVENESS, .lesson_rule = RULE_OBSERVERS_DELIVER };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
 	int64_t value = kv_need(p, c, kv_write(p, c, KV_KEYS))->value;
-	(void)n;
 	await_delivery(p);
 	scene_restart(p, node);
 	int64_t deadline = play_now(p) + SETTLE_MS * NS_PER_MS;
@@ -204,9 +201,8 @@ static void await_backlog(struct play *p)
 
 /* An observer and a follower miss a long run of transactions. That follower is then needed for a quorum. Finally, all
  * nodes load the long history from their disks. */
-static void transfer_long_history(struct play *p, lane_set set, int64_t n)
+static void transfer_long_history(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	play_calm(p);
 	kv_need_read(p, 0);
 	await_backlog(p);
@@ -225,13 +221,12 @@ static void transfer_long_history(struct play *p, lane_set set, int64_t n)
 }
 
 /* With one proposal at a time, these writes would take ten round trips. */
-static void benchmark_pipeline(struct play *p, lane_set node, int64_t n)
+static void benchmark_pipeline(struct play *p, lane_set node, int64_t)
 {
 	enum { WRITES = 10, MOST_MS = 10 * KV_BENCHMARK_DELAY_MS };
 	struct kv_client *clients[WRITES];
 	struct kv_op *writes[WRITES];
 	int64_t begin_ns = play_now(p);
-	(void)n;
 	for (int i = 0; i < WRITES; i++) {
 		clients[i] = kv_client_new(p, kv_of(p), scene_all(p));
 		writes[i] = kv_write(p, clients[i], i % KV_KEYS);
@@ -261,11 +256,10 @@ static void slow(struct play *p, lane_set nodes, int64_t ms)
 }
 
 /* Delayed acknowledgements keep a leader in office after the others have stopped hearing it. */
-static void mute(struct play *p, lane_set node, int64_t n)
+static void mute(struct play *p, lane_set node, int64_t)
 {
 	enum { DELAY_MS = 250, STEPS = 3 }; /* the delay grows in steps, so that no gap looks like a failure */
 	struct partition part = { { 0 } };
-	(void)n;
 	for (int64_t step = 1; step <= STEPS; step++) {
 		play_latency(p, scene_all(p) & ~node, node, step * DELAY_MS, 0, DIST_CONSTANT);
 		play_for(p, 2 * DELAY_MS);
@@ -281,9 +275,8 @@ static void isolate_unnoticed(struct play *p, lane_set node)
 	mute(p, node, 0);
 }
 
-static void shuffle(struct play *p, lane_set set, int64_t percent)
+static void shuffle(struct play *p, lane_set, int64_t percent)
 {
-	(void)set;
 	play_duplicate(p, (uint32_t)percent);
 	play_reorder(p, (uint32_t)percent);
 }
@@ -300,10 +293,9 @@ static void probe(struct play *p, void *left)
 	play_at(p, POLL_MS, probe, left);
 }
 
-static void storm(struct play *p, lane_set set, int64_t n)
+static void storm(struct play *p, lane_set, int64_t)
 {
 	int *probes = arena_alloc(play_arena(p), sizeof *probes);
-	(void)set, (void)n;
 	*probes = STORM_MS / POLL_MS - 2;
 	play_at(p, POLL_MS, probe, probes);
 	kv_storm(p, STORM_MS, zab_current_leader);
@@ -336,9 +328,8 @@ static const char *describe(struct play *p, int node)
 	return play_text(p, "%s is %s", name, play_is_up(p, node) ? "up" : "down");
 }
 
-static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
+static const char *why_stale(struct play *p, const struct op *answer, const struct op *, bool)
 {
-	(void)write, (void)lost;
 	const char *name = play_node_name(p, answer->node);
 	if (kv_is_deposed(p, trace_at(play_trace(p), answer->return_seq), "new_leader", "epoch"))
 		return play_text(p, "%s did not know that a later epoch had begun. Does it broadcast reads too?", name);
@@ -347,9 +338,8 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 		"");
 }
 
-static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)
+static int narrower_rule(struct play *p, const char *property, uint64_t, const struct event *wrong)
 {
-	(void)since;
 	bool is_stale = strcmp(property, PROPERTY_FRESH_READS) == 0;
 	return is_stale && !kv_is_deposed(p, wrong, "new_leader", "epoch") ? RULE_LINEARIZABILITY : 0;
 }

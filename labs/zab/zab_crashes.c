@@ -13,10 +13,9 @@ static bool has_joined(struct play *p, void *epoch)
 }
 
 /* The others establish an epoch without the node, so that it joins as a follower. */
-static void join_new_epoch(struct play *p, int64_t round)
+static void join_new_epoch(struct play *p, int64_t)
 {
 	lane_set node = lane_bit(SWEPT_NODE);
-	(void)round;
 	scene_kill(p, node);
 	scene_restart(p, scene_all(p) & ~node);
 	zab_await_leader(p);
@@ -38,9 +37,8 @@ static const struct op *begin_write(struct play *p, int64_t round)
 }
 
 /* The restarted node is part of the only quorum. */
-static void write_through_swept(struct play *p, int64_t round)
+static void write_through_swept(struct play *p, int64_t)
 {
-	(void)round;
 	scene_alone(p, play_some(p, scene_all(p) & ~lane_bit(SWEPT_NODE) & ~zab_await_leader(p), 1));
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
 	kv_need(p, c, kv_read(p, c, 0));

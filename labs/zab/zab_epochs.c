@@ -93,9 +93,8 @@ lane_set zab_elected(struct play *p)
 	}
 }
 
-static void need_votes(struct play *p, lane_set set, int64_t n)
+static void need_votes(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	need_sent(p, "vote");
 }
 
@@ -150,9 +149,8 @@ static void wait_for_epoch(struct play *p, play_cond reached, int64_t after)
 		.nodes = scene_here(p), .hint = low_epoch_hint(p));
 }
 
-static bool is_synchronizing(struct play *p, void *unused)
+static bool is_synchronizing(struct play *p, void *)
 {
-	(void)unused;
 	return zab_of(p)->discovered > zab_of(p)->established;
 }
 
@@ -175,9 +173,8 @@ lane_set zab_await_leader(struct play *p)
 	return lane_bit(zab_of(p)->leader);
 }
 
-static void restart_all(struct play *p, lane_set set, int64_t n)
+static void restart_all(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	scene_kill(p, scene_all(p));
 	int64_t before = zab_of(p)->established;
 	scene_start(p, scene_all(p));
@@ -194,9 +191,8 @@ static void delay_all(struct play *p, const char *type)
 }
 
 /* Discovery can finish, but synchronization cannot. */
-static void stall_sync(struct play *p, lane_set set, int64_t n)
+static void stall_sync(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	delay_all(p, "new_leader");
 }
 
@@ -243,20 +239,18 @@ static bool contest_epoch(struct play *p, lane_set latecomer)
 	return is_contested;
 }
 
-static void repeat_epoch(struct play *p, lane_set set, int64_t n)
+static void repeat_epoch(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	scene_kill(p, scene_all(p));
 	play_sometimes(p, contest_epoch(p, 0), "two candidates propose the same epoch to one node");
 }
 
 /* The same across a restart of the node that has promised. The second candidate is n1, which an index of 0 can be
  * mistaken for. It otherwise loses every tie, so it first becomes the only follower in the latest epoch. */
-static void repeat_epoch_after_restart(struct play *p, lane_set set, int64_t n)
+static void repeat_epoch_after_restart(struct play *p, lane_set, int64_t)
 {
 	enum { SYNC_MS = 150 };
 	lane_set first = lane_bit(0);
-	(void)set, (void)n;
 	scene_kill(p, scene_all(p));
 	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = scene_all(p), .to = scene_all(p) & ~first,
 		.mean_ns = 2 * SETTLE_MS * NS_PER_MS, .type = "new_leader" });
@@ -270,7 +264,7 @@ static void repeat_epoch_after_restart(struct play *p, lane_set set, int64_t n)
 }
 
 /* In real time, a busy machine can make a correct node time out. */
-static void need_stable(struct play *p, lane_set set, int64_t n)
+static void need_stable(struct play *p, lane_set, int64_t)
 {
 	enum { IDLE_MS = 1500 };
 	static const struct wording unstable = { "Liveness: a connected leader stays in office", "the lab's guide, part 1",
@@ -283,7 +277,6 @@ static void need_stable(struct play *p, lane_set set, int64_t n)
 		"does {a} stop resending its vote once it follows or leads? Does the leader ping every node?",
 		.kind = FINDING_LIVENESS, .lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "voted again") } };
-	(void)set, (void)n;
 	play_for(p, IDLE_MS);
 	int64_t since = (int64_t)trace_count(play_trace(p));
 	if (play_until(p, has_sent_new_epoch, &since, IDLE_MS))
@@ -308,7 +301,7 @@ static bool has_voted(struct play *p, void *arg)
 }
 
 /* The nodes that are down restart, and vote. Another node may vote too, but only if it starts looking. */
-static void need_no_answering_vote(struct play *p, lane_set set, int64_t n)
+static void need_no_answering_vote(struct play *p, lane_set, int64_t)
 {
 	enum { VOTING_MS = 300 };
 	static const struct wording answering = { "Election: a node votes only while it is looking",
@@ -318,7 +311,6 @@ static void need_no_answering_vote(struct play *p, lane_set set, int64_t n)
 		.kind = FINDING_OTHER, .lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "voted"), CLAIM('b', "names {x}") } };
 	struct vote_watch w = { scene_here(p), trace_count(play_trace(p)), NULL };
-	(void)set, (void)n;
 	scene_start(p, scene_all(p));
 	if (!play_until(p, has_voted, &w, VOTING_MS) || !w.vote)
 		return;
@@ -345,11 +337,10 @@ static void delay_new_epoch(struct play *p, lane_set senders, int64_t ms)
 /* While one node is down, a candidate accepts two epochs of which no other node hears. The others establish a lower
  * one, and their leader is the node that the candidate's new_epoch then reaches. The candidate returns, and can never
  * join that epoch. */
-static void outbid_leader(struct play *p, lane_set absent, int64_t n)
+static void outbid_leader(struct play *p, lane_set absent, int64_t)
 {
 	lane_set rest = scene_all(p) & ~absent;
 	int64_t epoch = zab_of(p)->established + 2;
-	(void)n;
 	scene_kill(p, rest);
 	delay_new_epoch(p, rest, 2 * SETTLE_MS);
 	scene_start(p, rest);
@@ -372,12 +363,11 @@ static void outbid_leader(struct play *p, lane_set absent, int64_t n)
 
 /* The old leader has a proposal of its own, and wins an election that the node with the latest epoch misses. That node
  * then follows it because of an old ping, and is the only one whose promise arrives. */
-static void elect_outdated_leader(struct play *p, lane_set old, int64_t n)
+static void elect_outdated_leader(struct play *p, lane_set old, int64_t)
 {
 	enum { PING_MS = 200, TIMEOUT_MS = 1500 };
 	struct fault ping = { .kind = FAULT_HOLD, .from = old };
 	struct kv_client *c = kv_client_new(p, kv_of(p), old);
-	(void)n;
 	play_for(p, PING_MS);
 	for (lane_set rest = scene_all(p) & ~old; rest; rest &= rest - 1) {
 		ping.to = lane_bit(lane_first(rest));
@@ -414,12 +404,11 @@ static bool has_received_history(struct play *p, void *node)
 
 /* A follower that has missed a write crashes between its saves for new_leader. Its reply is lost with
  * it, and so does not bind it. It has nothing to truncate, so saving the history first is safe. */
-static void tear_synchronization(struct play *p, lane_set follower, int64_t n)
+static void tear_synchronization(struct play *p, lane_set follower, int64_t)
 {
 	int node = lane_first(follower);
 	struct zab_node before = zab_of(p)->node[node];
 	bool can_tear = play_supports(p, EXACT_STEPS, "a crash between two saves") && play_watch_saves(p, follower);
-	(void)n;
 	scene_start(p, follower);
 	if (!can_tear || !play_until(p, has_received_history, &node, SETTLE_MS))
 		return;

@@ -207,7 +207,7 @@ static bool is_node(const struct play *p, int lane)
 	return lane_is_node(play_lanes(p), lane);
 }
 
-static _Noreturn void fail_format(struct play *p, const struct message *m, const char *problem)
+[[noreturn]] static void fail_format(struct play *p, const struct message *m, const char *problem)
 {
 	(play_fail_as)(p, &malformed, &(struct facts){
 		.at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem } });
@@ -585,7 +585,7 @@ static struct zab_position best_position(struct zab *z, struct play *p, const st
 }
 
 /* The claims are the last ack_epoch that the leader has received from each node, whatever its epoch. */
-static _Noreturn void fail_discovery(struct zab *z, struct play *p, const struct message *m, lane_set promised)
+[[noreturn]] static void fail_discovery(struct zab *z, struct play *p, const struct message *m, lane_set promised)
 {
 	const struct trace *t = play_trace(p);
 	struct facts f = { .at = { m->e->seq }, .n = { m->epoch, quorum(z) },

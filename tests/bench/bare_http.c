@@ -5,13 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
-static enum MHD_Result on_request(void *response, struct MHD_Connection *connection, const char *path,
-	const char *method, const char *version, const char *data, size_t *size, void **context)
+static enum MHD_Result on_request(void *response, struct MHD_Connection *connection, const char *,
+	const char *, const char *, const char *, size_t *size, void **context)
 {
-	(void)path;
-	(void)method;
-	(void)version;
-	(void)data;
 	if (*context && *size == 0)
 		return MHD_queue_response(connection, MHD_HTTP_OK, response);
 	*context = connection;

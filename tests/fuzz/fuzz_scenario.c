@@ -12,9 +12,8 @@ static void need_line(const struct err *e)
 	need(strncmp(e->text, "f:", 2) == 0 && e->text[2] >= '1' && e->text[2] <= '9');
 }
 
-static int hear(void *ctx, const char *line)
+static int hear(void *, const char *line)
 {
-	(void)ctx;
 	need(*line && !strchr(line, '\n'));
 	return 0;
 }

@@ -41,18 +41,16 @@ static int start(void *command, char *const *words, struct err *e)
 	return control_start(&control, all, NULL, e);
 }
 
-static int send_line(void *unused, const char *line, struct err *e)
+static int send_line(void *, const char *line, struct err *e)
 {
-	(void)unused;
 	int rc = control_send(&control, line, e);
 	await_run();
 	return rc;
 }
 
-static int advance(void *unused, int64_t ns, struct err *e)
+static int advance(void *, int64_t ns, struct err *e)
 {
-	(void)unused;
-	control_advance(&control, ns, e);
+	(void)control_advance(&control, ns, e);
 	await_run();
 	return control_advance(&control, 0, e);
 }

@@ -119,7 +119,7 @@ static void node_start_up(const char *way, const char *line)
 }
 
 /* The way "own" never says done, so sim runs it in virtual time. With "ask", init waits for a service. */
-static _Noreturn void node_main(const char *way)
+[[noreturn]] static void node_main(const char *way)
 {
 	bool is_starting = strcmp(way, "ask") == 0;
 	char line[4096];

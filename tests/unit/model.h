@@ -127,17 +127,15 @@ static inline const char *run_line(int (*run)(int, char **), const char *line, i
 	} while (0)
 
 /* A group's setup and teardown. The folder is also TMPDIR. */
-static inline int model_setup(void **state)
+static inline int model_setup(void **)
 {
-	(void)state;
 	arena_init(&model_arena);
 	model_folder = realpath(mkdtemp(FORMAT("%s/test-model-XXXXXX", scratch_folder())), NULL);
 	return setenv("TMPDIR", model_folder, 1) | setenv("DLAB_HOME", DLAB_TESTS "/..", 1) | chdir(model_folder);
 }
 
-static inline int model_teardown(void **state)
+static inline int model_teardown(void **)
 {
-	(void)state;
 	int rc = chdir("/") | tree_remove(model_folder, NO_ERROR);
 	free(model_folder);
 	arena_done(&model_arena);

@@ -15,9 +15,8 @@ enum { N1, N2, NODES };
 static struct fault last_fault;
 static int faults, callbacks;
 
-static int record_fault(struct fabric *f, const struct fault *fault, struct err *err)
+static int record_fault(struct fabric *, const struct fault *fault, struct err *)
 {
-	(void)f, (void)err;
 	last_fault = *fault;
 	faults++;
 	return 0;
@@ -44,15 +43,13 @@ static struct fault fault_for(enum crash_damage damage)
 	return last_fault;
 }
 
-static void a_crash_without_damage_is_a_kill(void **state)
+static void a_crash_without_damage_is_a_kill(void **)
 {
-	(void)state;
 	assert_int_equal(fault_for(DAMAGE_NONE).kind, FAULT_KILL);
 }
 
-static void a_crash_with_damage_is_a_power_loss(void **state)
+static void a_crash_with_damage_is_a_power_loss(void **)
 {
-	(void)state;
 	const struct fault drop = fault_for(DAMAGE_DROP), tear = fault_for(DAMAGE_TEAR);
 	assert_int_equal(drop.kind, FAULT_POWERLOSS);
 	assert_int_equal(drop.loss, DISK_LOSS_DROP);
@@ -60,16 +57,14 @@ static void a_crash_with_damage_is_a_power_loss(void **state)
 	assert_int_equal(tear.loss, DISK_LOSS_TEAR);
 }
 
-static void count_callback(struct play *p, int64_t round)
+static void count_callback(struct play *, int64_t)
 {
-	(void)p, (void)round;
 	callbacks++;
 }
 
-static void a_sweep_in_real_time_has_no_rounds(void **state)
+static void a_sweep_in_real_time_has_no_rounds(void **)
 {
 	static int rounds = -1;
-	(void)state;
 	struct teller *w = new_run();
 	w->ops.deterministic = false;
 	if (setjmp(w->play.stop) == 0)

@@ -22,28 +22,24 @@ static void assert_fails(void (*function)(void *, struct buf *), int64_t cpu_ms,
 	buf_done(&answer);
 }
 
-static void crash(void *ctx, struct buf *answer)
+static void crash(void *, struct buf *)
 {
-	(void)ctx, (void)answer;
 	raise(SIGKILL);
 }
 
-static void spin(void *ctx, struct buf *answer)
+static void spin(void *, struct buf *)
 {
-	(void)ctx, (void)answer;
 	while (clock_ns() > 0)
 		continue;
 }
 
-static void block(void *ctx, struct buf *answer)
+static void block(void *, struct buf *)
 {
-	(void)ctx, (void)answer;
 	pause();
 }
 
-static void a_broken_function_is_an_error(void **state)
+static void a_broken_function_is_an_error(void **)
 {
-	(void)state;
 	assert_fails(crash, LONG_MS, LONG_MS, "was killed by signal 9");
 	assert_fails(spin, SHORT_MS, LONG_MS, "made no progress");
 	assert_fails(block, LONG_MS, SHORT_MS, "made no progress");
@@ -58,11 +54,10 @@ static void work_past_the_limit(void *ctx, struct buf *answer)
 		buf_char(answer, 'x');
 }
 
-static void progress_renews_the_limit(void **state)
+static void progress_renews_the_limit(void **)
 {
 	struct buf answer = BUF_EMPTY;
 	int changed = 0;
-	(void)state;
 	const struct bounded_call call = { work_past_the_limit, &changed, SHORT_MS * NS_PER_MS, LONG_MS * NS_PER_MS, true };
 	assert_int_equal(bounded_call(&call, &answer, &(struct err){ "" }), 0);
 	assert_int_equal(answer.n, ANSWER_BYTES);

@@ -40,10 +40,9 @@ static void expect_round_trip(const struct traitors *sent)
 	arena_done(&arena);
 }
 
-static void test_the_rules_of_every_lab(void **state)
+static void test_the_rules_of_every_lab(void **)
 {
 	int tables = 0;
-	(void)state;
 	for (const struct lab *const *lab = all_labs; *lab; lab++)
 		for (const struct test *t = (*lab)->tests; t->id; t++)
 			for (const struct lie *const *rules = t->treason.ways; rules && *rules; rules++, tables++)
@@ -52,13 +51,12 @@ static void test_the_rules_of_every_lab(void **state)
 	assert_true(tables > 0);
 }
 
-static void test_extreme_values(void **state)
+static void test_extreme_values(void **)
 {
 	static const struct lie rules[] = {
 		{ .of = "*", .to = UINT64_MAX, .set = "\"a\":\n\"\\\\\"", .late_ms = 900 }, { .of = "", .late_ms = 30 }, { 0 },
 	};
 	const struct traitors sent = { .lies = rules, .config = SLICE("{\n}") };
-	(void)state;
 	expect_round_trip(&sent);
 	assert_int_equal(byzantine_max_delay_ns(&sent), 900 * NS_PER_MS);
 }

@@ -41,9 +41,8 @@ static void expect(const char *plain, const char *strict, struct kafka_op *op, s
 	arena_done(&a);
 }
 
-static void valid_histories(void **state)
+static void valid_histories(void **)
 {
-	(void)state;
 	EXPECT("valid", NULL, ABC, POLL(2, 0, A), ASSIGN(2, 7), POLL(2, 1, B, C));
 	EXPECT("valid", NULL, ABC, POLL(2, 0, A, B, C), ASSIGN(2, 8), ASSIGN(2, 7), POLL(2, 0, A));
 	EXPECT("valid", NULL, TRY(OUTCOME_INFO, 1), TRY(OUTCOME_INFO, 2), POLL(2, 0, B));
@@ -51,9 +50,8 @@ static void valid_histories(void **state)
 	EXPECT("valid", NULL, COMMIT(5), COMMIT(0), LISTED(5));
 }
 
-static void anomalies_of_maelstrom(void **state)
+static void anomalies_of_maelstrom(void **)
 {
-	(void)state;
 	EXPECT("phantom", NULL, POLL(2, 0, A), SEND(1, 0, 1));
 	EXPECT("aborted-read", NULL, TRY(OUTCOME_FAIL, 1), POLL(2, 0, A));
 	EXPECT("inconsistent-offsets", NULL, SEND(1, 0, 1), SEND(2, 0, 2));
@@ -67,21 +65,19 @@ static void anomalies_of_maelstrom(void **state)
 	EXPECT("unseen", NULL, ABC, POLL(2, 0, A, B));
 }
 
-static void anomalies_of_strict_mode(void **state)
+static void anomalies_of_strict_mode(void **)
 {
-	(void)state;
 	EXPECT("valid", "nonmonotonic-send", SEND(1, 5, 2), SEND(3, 0, 1), POLL(2, 0, A, B));
 	EXPECT("valid", "nonmonotonic-poll", ABC, POLL(2, 5, A, B, C));
 	EXPECT("valid", "lost-commit", COMMIT(5), COMMIT(0), LISTED(0));
 	EXPECT("valid", "phantom-commit", LISTED(5), COMMIT(5));
 }
 
-static void malformed_history_is_refused(void **state)
+static void malformed_history_is_refused(void **)
 {
 	struct arena a;
 	struct ops_file f;
 	struct err e;
-	(void)state;
 	arena_init(&a);
 	assert_int_equal(ops_read(&a, SLICE("0 :invoke :poll [[:poll]]\n0 :ok :poll [[:poll {\"7\" [1 2]}]]\n"),
 		&(struct ops_options){ .object = NULL }, &f, &e), -1);

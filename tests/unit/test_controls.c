@@ -58,24 +58,20 @@ static void write_run(const char *path)
 	arena_done(&arena);
 }
 
-static int keep_line(void *ctx, const char *line, struct err *e)
+static int keep_line(void *, const char *line, struct err *)
 {
-	(void)ctx;
-	(void)e;
 	snprintf(sent, sizeof sent, "%s", line);
 	return 0;
 }
 
-static void count_step(void *ctx, int by)
+static void count_step(void *, int by)
 {
-	(void)ctx;
 	demo_steps += by;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
 	struct err e;
-	(void)state;
 	write_run("controls.db");
 	dash_init(&dash, true);
 	assert_int_equal(dash_open(&dash, "controls.db", &e), 0);
@@ -88,9 +84,8 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	grid_done(&grid);
 	dash_done(&dash);
 	return unlink("controls.db");
@@ -114,7 +109,7 @@ static int times_shown(const char *text)
 	return n;
 }
 
-static void test_accepted(void **state)
+static void test_accepted(void **)
 {
 	static const char *const cases[][2] = {
 		{ ":crash leader\n", "kill n3" }, { ":kill leaders\n", "kill n1,n3" }, { ":pause follower\n", "pause n2" },
@@ -135,7 +130,6 @@ static void test_accepted(void **state)
 		{ "m1\027x\n", "send n1 propose command=x" },
 		{ "ml\t<", "cut n3 > n1" }, { ":n5\n\n", "start n5" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		press(cases[i][0]);
 		assert_string_equal(sent, cases[i][1]);
@@ -143,7 +137,7 @@ static void test_accepted(void **state)
 	}
 }
 
-static void test_rejected(void **state)
+static void test_rejected(void **)
 {
 	static const char *const cases[][2] = {
 		{ ":kill n9\n", "n9 is not a node" }, { ":crahs n1\n", "did you mean :crash?" },
@@ -158,7 +152,6 @@ static void test_rejected(void **state)
 		{ ":redeliver n3 > n2\n", "no such message" }, { ":n5 propose a\n", "n5 is down" },
 		{ ":goto 12\n0", "the network has no faults" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		press(cases[i][0]);
 		if (*sent || !dash.message_bad || !times_shown(cases[i][1]))
@@ -166,9 +159,8 @@ static void test_rejected(void **state)
 	}
 }
 
-static void test_correcting_a_command(void **state)
+static void test_correcting_a_command(void **)
 {
-	(void)state;
 	press(":loss n9 5%\n:");
 	action_key(&dash, KEYS_UP);
 	for (int i = 0; i < 3; i++)
@@ -181,7 +173,7 @@ static void test_correcting_a_command(void **state)
 	assert_true(*sent && times_shown("is waiting: no node has sent"));
 }
 
-static void test_editing_keys(void **state)
+static void test_editing_keys(void **)
 {
 	static const struct { int keys[5]; const char *line; } cases[] = {
 		{ { KEYS_HOME, KEYS_DELETE }, "ne two=three" }, { { KEYS_BACKSPACE }, "one two=thre" },
@@ -191,7 +183,6 @@ static void test_editing_keys(void **state)
 		{ { KEYS_UP }, "goto 2" }, { { KEYS_UP, KEYS_UP, KEYS_UP }, "goto 1" }, { { 16, 16, 14 }, "goto 2" },
 		{ { KEYS_UP, KEYS_DOWN, KEYS_DOWN }, "one two=three" }, { { KEYS_WHEEL_UP }, "one two=three" },
 	};
-	(void)state;
 	press(":goto 1\n:goto 2\n:goto 2\n/vote\n");
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		press(":one two=three");
@@ -206,9 +197,8 @@ static void test_editing_keys(void **state)
 	assert_string_equal(dash.typed, "goto 1");
 }
 
-static void test_paste(void **state)
+static void test_paste(void **)
 {
-	(void)state;
 	press("");
 	action_paste(&dash, SLICE("K0"));
 	assert_true(!*sent && times_shown("not taken for keys"));
@@ -221,14 +211,13 @@ static void test_paste(void **state)
 	assert_string_equal(sent, "kill n2");
 }
 
-static void test_arguments(void **state)
+static void test_arguments(void **)
 {
 	static const char *const refused[][2] = {
 		{ ":goto 5x\n", "a time such as" }, { ":goto 1.5\n", "a time such as" }, { ":mouse never\n", "on, off or" },
 		{ ":help me\n", "no argument" }, { ":zoom-in\n", "works in Timeline" },
 		{ ":hint\n", "works in the lesson screen" },
 	};
-	(void)state;
 	press(":goto 5ms\n:mouse off\n");
 	assert_true(dash.t_ns == 5 * NS_PER_MS && !dash.mouse);
 	press(":find propose command\n");
@@ -243,9 +232,8 @@ static void test_arguments(void **state)
 	assert_true(dash.quit);
 }
 
-static void test_every_menu_item_works(void **state)
+static void test_every_menu_item_works(void **)
 {
-	(void)state;
 	for (int menu = 0; menu < 10; menu++)
 		for (int item = 0, items = 1; item < items; item++) {
 			dash.node = menu / 2;
@@ -284,18 +272,16 @@ static void check_examples(const struct run_state *run)
 	json_decref(examples);
 }
 
-static void test_every_lab_has_examples(void **state)
+static void test_every_lab_has_examples(void **)
 {
-	(void)state;
 	struct run_state run = inject_state(&dash);
 	for (const struct lab *const *lab = all_labs; (run.lab = *lab); lab++)
 		check_examples(&run);
 }
 
-static void test_examples_of_a_demo_without_a_lab(void **state)
+static void test_examples_of_a_demo_without_a_lab(void **)
 {
 	struct err e;
-	(void)state;
 	struct scenario *demo = scenario_parse("a.scenario",
 		SLICE("scenario: 1\ncaption: A sale.\nall sell seat=4 session=s1 seq=3\n"), &e);
 	assert_non_null(dash.demo = demo);
@@ -318,9 +304,8 @@ static int pointers_at(char digit)
 	return n;
 }
 
-static void test_selection_is_visible(void **state)
+static void test_selection_is_visible(void **)
 {
-	(void)state;
 	press("\t");
 	for (const char *view = "12345678"; *view; view++) {
 		action_key(&dash, *view);
@@ -340,9 +325,8 @@ static void click(enum spot_kind kind, int value)
 	fail_msg("no spot of kind %d has the value %d", kind, value);
 }
 
-static void test_clicks(void **state)
+static void test_clicks(void **)
 {
-	(void)state;
 	press("8");
 	click(SPOT_NODE, 3);
 	click(SPOT_ITEM, 0);
@@ -359,9 +343,8 @@ static void test_clicks(void **state)
 	assert_string_equal(dash.menu.title, "Node n5: down");
 }
 
-static void test_help_in_a_demo(void **state)
+static void test_help_in_a_demo(void **)
 {
-	(void)state;
 	dash.narration = (struct narration){ .title = "Demo", .say = "A caption.", .gate = "", .step = 1, .steps = 2 };
 	press("?");
 	assert_true(times_shown(":crash leader") && times_shown(":request") && times_shown("undo"));

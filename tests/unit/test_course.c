@@ -21,9 +21,8 @@ static struct course *parse(const char *text)
 	return c;
 }
 
-static void assignments_inherit_the_defaults(void **state)
+static void assignments_inherit_the_defaults(void **)
 {
-	(void)state;
 	struct course *c = parse(NY "title: \u201cC# for all\u201d # comment\r\nlate: 12.5% per day\ngrace: 15 minutes\n"
 		"challenge: yes\n" ECHO "\nAssignment : a\n\tlab:\traft\n\tparts: elect,\u00a0log\n\tpoints: "
 		"7.25\n\tlate: none\n"
@@ -41,7 +40,7 @@ static void assignments_inherit_the_defaults(void **state)
 }
 
 /* The instants are from `date -d`. */
-static void times_are_read_in_the_zone(void **state)
+static void times_are_read_in_the_zone(void **)
 {
 	static const struct { const char *zone, *written, *shown; int64_t at_s, last_s; } rows[] = {
 		{ "America/New_York", "2027-01-29 23:59", "Fri 2027-01-29 23:59 EST", 1801285140, 1801285199 },
@@ -53,7 +52,6 @@ static void times_are_read_in_the_zone(void **state)
 		{ "UTC", "2027-01-30 04:59", "Sat 2027-01-30 04:59 UTC", 1801285140, 1801285199 },
 		{ NULL, "2027-01-29 23:59 -0500", "Fri 2027-01-29 23:59 UTC-05:00", 1801285140, 1801285199 },
 	};
-	(void)state;
 	setenv("TZ", "JST-9", 1);
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct course_time t;
@@ -65,9 +63,8 @@ static void times_are_read_in_the_zone(void **state)
 	assert_string_equal(getenv("TZ"), "JST-9");
 }
 
-static void an_extension_in_days_keeps_the_time_of_day(void **state)
+static void an_extension_in_days_keeps_the_time_of_day(void **)
 {
-	(void)state;
 	struct course *c = parse(NY ECHO "due: 2027-03-12 23:59\nextension: Student A +3 days\nextension: b +72 hours\n"
 		"assignment: gap\ndue: 2027-03-13 02:30\nextension: 2027-1 +1 day\n"
 		"assignment: overlap\ndue: 2027-11-06 01:30\nextension: \"a\" +1 day\n");
@@ -79,7 +76,7 @@ static void an_extension_in_days_keeps_the_time_of_day(void **state)
 	course_free(c);
 }
 
-static void errors_name_the_line(void **state)
+static void errors_name_the_line(void **)
 {
 	static const struct { const char *text, *error; } rows[] = {
 		{ "", "c:1: a course file begins with" },
@@ -121,7 +118,6 @@ static void errors_name_the_line(void **state)
 		{ V ECHO "test: course.txt\n", "c:3: expected one file" },
 		{ V ECHO "withheld: 3\n", "c:3: only a students' copy" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct err e = { "" };
 		assert_null(course_parse("c", slice_of(rows[i].text), &e));
@@ -130,9 +126,8 @@ static void errors_name_the_line(void **state)
 	}
 }
 
-static void a_copy_needs_no_zone_database(void **state)
+static void a_copy_needs_no_zone_database(void **)
 {
-	(void)state;
 	struct buf text = BUF_EMPTY;
 	struct course *c = parse(NY ECHO "due: 2027-03-12 23:59 # secret\nextension: a +3 days\n");
 	course_print(&text, c, COURSE_FOR_GRADERS);

@@ -100,16 +100,14 @@ static size_t open_case(size_t i)
 	return initial + cases[i].opening.n;
 }
 
-static void test_only_the_secret_is_hidden(void **state)
+static void test_only_the_secret_is_hidden(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
 		assert_string_equal(record(PACKET_DATA, open_case(i), cases[i].bytes, 0), cases[i].label);
 }
 
-static void test_pieces_and_their_retransmissions(void **state)
+static void test_pieces_and_their_retransmissions(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
 		for (size_t size = 1; size < cases[i].bytes.n; size += 1 + size / 48) {
 			struct slice all = cases[i].bytes;
@@ -122,9 +120,8 @@ static void test_pieces_and_their_retransmissions(void **state)
 		}
 }
 
-static void test_a_sample_that_begins_anywhere(void **state)
+static void test_a_sample_that_begins_anywhere(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
 		for (size_t at = 1; at < cases[i].bytes.n; at++)
 			record(PACKET_DATA, open_case(i) + at, (struct slice){ cases[i].bytes.s + at, cases[i].bytes.n - at }, 0);
@@ -141,9 +138,8 @@ static const char *say(bool from_server, size_t skipped, const char *text)
 	return label;
 }
 
-static void test_a_connection_whose_beginning_was_missed(void **state)
+static void test_a_connection_whose_beginning_was_missed(void **)
 {
-	(void)state;
 	for (int side = 0; side < 2; side++)
 		for (size_t i = 0; i < ARRAY_LEN(cases); i++)
 			for (size_t at = 1; at < cases[i].bytes.n; at++) {
@@ -154,9 +150,8 @@ static void test_a_connection_whose_beginning_was_missed(void **state)
 	is_reply = false;
 }
 
-static void test_when_the_context_returns(void **state)
+static void test_when_the_context_returns(void **)
 {
-	(void)state;
 	packet_recorder_done(&recorder);
 	assert_string_equal(say(false, 0, "ZZ"), "");
 	assert_string_equal(say(true, 0, ":1\r\n"), "");
@@ -170,9 +165,8 @@ static void test_when_the_context_returns(void **state)
 	assert_string_equal(say(false, 0, "vote 3\n"), "vote 3");
 }
 
-static void test_old_records(void **state)
+static void test_old_records(void **)
 {
-	(void)state;
 	static const char *const bodies[][2] = {
 		{ "{\"type\":\"AUTH\",\"wire_text\":\"ZZ\"}", "{\"type\":\"AUTH\",\"wire_text\":\"(hidden)\"}" },
 		{ "{\"from\":1,\"to\":2,\"bytes\":8,\"text\":\"AUTH Z.\\n\"}",

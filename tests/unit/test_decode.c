@@ -15,9 +15,8 @@
 
 static struct conversation talk;
 
-static int forget(void **state)
+static int forget(void **)
 {
-	(void)state;
 	conversation_done(&talk);
 	return 0;
 }
@@ -49,16 +48,14 @@ static void test_a_split_message_is_reported_once(void **state)
 		}
 }
 
-static void test_the_first_length_may_come_alone(void **state)
+static void test_the_first_length_may_come_alone(void **)
 {
-	(void)state;
 	say(0, SLICE("\0\0\0\7"), 0);
 	assert_string_equal(say(0, SLICE("{\"a\":1}\0\0\0\7{\"a\":2}"), 0), "a=1; a=2");
 }
 
-static void test_an_index_is_not_trusted_after_a_gap(void **state)
+static void test_an_index_is_not_trusted_after_a_gap(void **)
 {
-	(void)state;
 	say(0, SLICE(SETTINGS NEW_CALL("\1", "/R/Vote") MESSAGE("\1")), 0);
 	assert_string_equal(say(0, SLICE(LAST_CALL_AGAIN("\3") MESSAGE("\3")), 0), "Vote 1=2");
 	say(0, SLICE(""), sizeof NEW_CALL("\5", "/R/Ping") - 1);
@@ -79,9 +76,8 @@ static const char *say_in_call(int side, struct slice frame, int n)
 	return say(side, (struct slice){ bytes, frame.n }, 0);
 }
 
-static void test_a_backlog_of_calls_is_remembered_up_to_a_limit(void **state)
+static void test_a_backlog_of_calls_is_remembered_up_to_a_limit(void **)
 {
-	(void)state;
 	say(0, SLICE(SETTINGS NEW_CALL("\1", "/R/Vote")), 0);
 	for (int call = 1; call < 2000; call++)
 		say_in_call(0, SLICE(LAST_CALL_AGAIN("\0")), call);
@@ -90,9 +86,8 @@ static void test_a_backlog_of_calls_is_remembered_up_to_a_limit(void **state)
 	assert_string_equal(say(1, SLICE(MESSAGE("\1")), 0), "HTTP/2 1=2");
 }
 
-static void test_a_response_names_only_a_certain_request(void **state)
+static void test_a_response_names_only_a_certain_request(void **)
 {
-	(void)state;
 	const struct slice response = SLICE("HTTP/1.1 204 No Content\r\n\r\n");
 	assert_string_equal(say(0, SLICE("PUT /a HTTP/1.1\r\nContent-Length: 9\r\n\r\nabc"), 6), "PUT /a abc...");
 	assert_string_equal(say(1, response, 0), "204 No Content for /a");
@@ -115,9 +110,8 @@ static const char *end(int side)
 	return d.text;
 }
 
-static void test_a_stream_is_shown_before_it_ends(void **state)
+static void test_a_stream_is_shown_before_it_ends(void **)
 {
-	(void)state;
 	say(0, SLICE("GET /watch HTTP/1.1\r\n\r\n"), 0);
 	assert_string_equal(say(1, SLICE("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n"), 0),
 		"part: a (200 OK for /watch)");
@@ -125,9 +119,8 @@ static void test_a_stream_is_shown_before_it_ends(void **state)
 	assert_string_equal(end(1), "incomplete: 200 OK for /watch");
 }
 
-static void test_a_body_without_a_length_ends_with_its_connection(void **state)
+static void test_a_body_without_a_length_ends_with_its_connection(void **)
 {
-	(void)state;
 	say(0, SLICE("GET /x HTTP/1.0\r\n\r\n"), 0);
 	assert_string_equal(say(1, SLICE("HTTP/1.0 200 OK\r\n\r\n7"), 0), "");
 	assert_string_equal(end(1), "7 (200 OK for /x)");
@@ -135,9 +128,8 @@ static void test_a_body_without_a_length_ends_with_its_connection(void **state)
 }
 
 /* The frames are the examples of RFC 7692, section 7.2.3. The second one refers to the text of the first. */
-static void test_a_compressed_message_is_read_only_with_its_history(void **state)
+static void test_a_compressed_message_is_read_only_with_its_history(void **)
 {
-	(void)state;
 	const struct slice hello = SLICE("\xc1\7\xf2\x48\xcd\xc9\xc9\7\0"), again = SLICE("\xc1\5\xf2\0\x11\0\0");
 	say(1, SLICE("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n"), 0);
 	assert_string_equal(say(1, hello, 0), "Hello");
@@ -148,9 +140,8 @@ static void test_a_compressed_message_is_read_only_with_its_history(void **state
 }
 
 /* The large message is stored blocks, of which the last has "Hello". The next message refers to that text. */
-static void test_a_large_compressed_message_keeps_the_history(void **state)
+static void test_a_large_compressed_message_keeps_the_history(void **)
 {
-	(void)state;
 	enum { BLOCKS = 40, BLOCK = 50000, PACKET = 1448 };
 	const struct slice last_block = SLICE("\0\5\0\xfa\xff" "Hello" "\0");
 	struct buf frame = BUF_EMPTY;
@@ -195,9 +186,8 @@ static void test_look_alikes_are_neither_postgres_nor_nats(void **state)
 	}
 }
 
-static void test_a_missed_statement_is_not_guessed(void **state)
+static void test_a_missed_statement_is_not_guessed(void **)
 {
-	(void)state;
 	const struct slice bind = SLICE("B\0\0\0\x0c\0\0\0\0\0\0\0\0" "S\0\0\0\4");
 	say(0, SLICE("P\0\0\0\x0d\0BEGIN\0\0\0" "S\0\0\0\4"), 0);
 	assert_string_equal(say(0, bind, 0), "BEGIN");
@@ -205,9 +195,8 @@ static void test_a_missed_statement_is_not_guessed(void **state)
 	assert_string_equal(say(0, bind, 0), "EXECUTE unnamed statement");
 }
 
-static void test_nats_routes_name_subjects_without_accounts(void **state)
+static void test_nats_routes_name_subjects_without_accounts(void **)
 {
-	(void)state;
 	say(0, SLICE("INFO {\"server_id\":\"A\"}\r\n"), 0);
 	assert_string_equal(say(0, SLICE("RS+ $G placed\r\nRMSG $G placed + inbox workers 1\r\n7\r\n"), 0), "MSG placed 7");
 	assert_string_equal(say(0, SLICE("HMSG $G placed 12 13\r\nNATS/1.0\r\n\r\n8\r\n"), 0), "MSG placed 8");
@@ -250,9 +239,8 @@ static const char *say_postgres(int side, const struct slice *messages)
 	return text;
 }
 
-static void test_rows_have_the_columns_of_their_statement(void **state)
+static void test_rows_have_the_columns_of_their_statement(void **)
 {
-	(void)state;
 	const struct slice sync = SLICE("S"), ready = SLICE("ZI");
 	PG(0, SLICE("Pa\0select a\0\0\0"), SLICE("DSa\0"), SLICE("P\0select b\0\0\0"), SLICE("DS\0"), SLICE("H"));
 	PG(1, SLICE("1"), PG_COLUMN("a", "\0\x17"), SLICE("1"), PG_COLUMN("b", "\0\x19"));
@@ -271,9 +259,8 @@ static void test_rows_have_the_columns_of_their_statement(void **state)
 }
 
 /* The block first enlarges the table to 64 kB, and then has 21,000 bytes of metadata before the path. */
-static void test_large_headers_keep_their_names(void **state)
+static void test_large_headers_keep_their_names(void **)
 {
-	(void)state;
 	enum { METADATA = 21000, AFTER_HEADER = 9 };
 	const struct slice before = SLICE("\x3f\xe1\xff\3" "\x10\1m\x7f\x89\xa3\1");
 	const struct slice after = payload_skip(SLICE(NEW_CALL("\1", "/R/Vote")), AFTER_HEADER);
@@ -306,9 +293,8 @@ static void test_an_endless_message_is_not_buffered(void **state)
 	}
 }
 
-static void test_encrypted_bytes_get_no_name(void **state)
+static void test_encrypted_bytes_get_no_name(void **)
 {
-	(void)state;
 	struct rng rng;
 	uint64_t noise[8];
 	rng_seed(&rng, 1);

@@ -72,9 +72,8 @@ static void playback_done(struct playback *p)
 	buf_done(&p->messages);
 }
 
-static void test_labels(void **state)
+static void test_labels(void **)
 {
-	(void)state;
 	struct playback p = { 0 };
 	for (size_t i = 0; i < ARRAY_LEN(clients); i++) {
 		buf_printf(&p.labels, "--- %s\n", clients[i]);
@@ -97,9 +96,8 @@ static const char *comparable_messages(struct playback *p, const char *client)
 	return buf_cstr(&p->messages);
 }
 
-static void test_splitting_changes_no_message(void **state)
+static void test_splitting_changes_no_message(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(clients); i++) {
 		struct playback whole = { 0 };
 		play(&whole, clients[i]);
@@ -115,9 +113,8 @@ static void test_splitting_changes_no_message(void **state)
 }
 
 /* record_piece has the assertion. */
-static void test_gaps_reveal_no_password(void **state)
+static void test_gaps_reveal_no_password(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(clients); i++)
 		for (uint64_t seed = 0; seed < seeds(SPLITS); seed++) {
 			struct playback p = { .piece_max = (size_t)32 << seed % 5, .skipped_one_in = 4 };

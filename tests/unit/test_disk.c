@@ -19,9 +19,8 @@
 static struct disk *disk;
 static char *folder;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-	(void)state;
 	folder = xasprintf("%s/test-disk-XXXXXX", scratch_folder());
 	if (!mkdtemp(folder) || chdir(folder) != 0)
 		return -1;
@@ -29,10 +28,9 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
 	struct err e;
-	(void)state;
 	disk_free(disk);
 	int rc = chdir("/") | tree_remove(folder, &e);
 	free(folder);
@@ -125,24 +123,22 @@ static void assert_worst_case(const char *expected)
 
 /* --- cases --- */
 
-static void unsynced_data_is_lost_and_reported(void **state)
+static void unsynced_data_is_lost_and_reported(void **)
 {
 	struct buf report = BUF_EMPTY;
-	(void)state;
 	write_synced("./log", "one");
 	write_at("./log", 3, "two");
 	write_at("./new", 0, "x");
-	disk_lose_power(disk, DISK_LOSS_DROP, 1, &report, &(struct err){ "" });
+	(void)disk_lose_power(disk, DISK_LOSS_DROP, 1, &report, &(struct err){ "" });
 	assert_contents("log=one");
 	assert_string_equal(buf_cstr(&report),
 		"the unsynced creation of `new`, all unsynced writes to `log` (6 -> 3 bytes)");
 	buf_done(&report);
 }
 
-static void a_rename_needs_a_directory_sync(void **state)
+static void a_rename_needs_a_directory_sync(void **)
 {
 	struct stat st;
-	(void)state;
 	write_synced("./state", "old");
 	write_synced("./tmp", "new");
 	assert_true(move("./tmp", "./state", 0));
@@ -154,9 +150,8 @@ static void a_rename_needs_a_directory_sync(void **state)
 	assert_worst_case("state=new");
 }
 
-static void a_directory_sync_does_not_cover_contents(void **state)
+static void a_directory_sync_does_not_cover_contents(void **)
 {
-	(void)state;
 	write_synced("./state", "old");
 	write_at("./tmp", 0, "new");
 	assert_true(move("./tmp", "./state", 0));
@@ -164,9 +159,8 @@ static void a_directory_sync_does_not_cover_contents(void **state)
 	assert_worst_case("state=");
 }
 
-static void a_file_sync_covers_its_new_parents_only(void **state)
+static void a_file_sync_covers_its_new_parents_only(void **)
 {
-	(void)state;
 	make_folder("./other");
 	make_folder("./a/");
 	make_folder("./a/b");
@@ -175,9 +169,8 @@ static void a_file_sync_covers_its_new_parents_only(void **state)
 	assert_worst_case("a/ a/b/ a/b/log=kept");
 }
 
-static void deleted_trees_and_links_come_back(void **state)
+static void deleted_trees_and_links_come_back(void **)
 {
-	(void)state;
 	make_folder("./d");
 	write_synced("./d/f", "1");
 	write_synced("./g", "2");
@@ -192,10 +185,9 @@ static void deleted_trees_and_links_come_back(void **state)
 	assert_contents("d/ d/f=3 g=2 hard=3 soft->d/f");
 }
 
-static void rewriting_in_place_can_leave_any_prefix(void **state)
+static void rewriting_in_place_can_leave_any_prefix(void **)
 {
 	bool empty = false, partial = false;
-	(void)state;
 	for (uint64_t seed = 0; seed < 60; seed++) {
 		struct buf data = BUF_EMPTY;
 		write_synced("./state", "old");
@@ -211,13 +203,12 @@ static void rewriting_in_place_can_leave_any_prefix(void **state)
 	assert_true(empty && partial);
 }
 
-static void sectors_are_atomic_and_untouched_bytes_are_safe(void **state)
+static void sectors_are_atomic_and_untouched_bytes_are_safe(void **)
 {
 	enum { SECTOR = 512, SIZE = 4 * SECTOR, FROM = 100, TO = SIZE - 100 };
 	char old[SIZE + 1] = "", fresh[TO - FROM + 1] = "";
 	struct buf data = BUF_EMPTY;
 	bool reordered = false;
-	(void)state;
 	memset(old, 'o', SIZE);
 	memset(fresh, 'n', TO - FROM);
 	for (uint64_t seed = 0; seed < 60; seed++) {
@@ -234,11 +225,10 @@ static void sectors_are_atomic_and_untouched_bytes_are_safe(void **state)
 	buf_done(&data);
 }
 
-static void what_the_model_cannot_hold_survives(void **state)
+static void what_the_model_cannot_hold_survives(void **)
 {
 	struct stat st;
 	struct err e;
-	(void)state;
 	write_at("./large", DISK_FILE_MAX, "x");
 	assert_true(disk_sync(disk, "./large"));
 	write_at("./large", DISK_FILE_MAX + 1, "y");
@@ -278,10 +268,9 @@ static void random_change(struct rng *rng)
 	}
 }
 
-static void any_changes_can_be_undone(void **state)
+static void any_changes_can_be_undone(void **)
 {
 	struct rng rng;
-	(void)state;
 	rng_seed(&rng, 1);
 	for (int round = 0; round < 150; round++) {
 		for (int i = 0; i < 10; i++)
@@ -296,11 +285,10 @@ static void any_changes_can_be_undone(void **state)
 }
 
 /* POSIX asks for a sync of the file and of each directory on its path. */
-static void a_synced_path_survives_whatever_else_is_lost(void **state)
+static void a_synced_path_survives_whatever_else_is_lost(void **)
 {
 	struct rng rng;
 	struct buf data = BUF_EMPTY;
-	(void)state;
 	rng_seed(&rng, 2);
 	for (uint64_t round = 0; round < 300; round++) {
 		char text[16];
@@ -319,20 +307,19 @@ static void a_synced_path_survives_whatever_else_is_lost(void **state)
 	buf_done(&data);
 }
 
-static void a_flip_changes_one_bit_for_good(void **state)
+static void a_flip_changes_one_bit_for_good(void **)
 {
 	struct buf report = BUF_EMPTY, data = BUF_EMPTY;
 	int flipped = 0;
-	(void)state;
 	assert_int_equal(symlink("b", "link"), 0);
 	write_synced("./empty", "");
-	disk_flip_bit(disk, "", 1, &report, &(struct err){ "" });
+	(void)disk_flip_bit(disk, "", 1, &report, &(struct err){ "" });
 	assert_int_equal(report.n, 0);
 	write_synced("./a", "aaaa");
 	write_synced("./b", "bbbb");
-	disk_flip_bit(disk, "link", 1, &report, &(struct err){ "" });
+	(void)disk_flip_bit(disk, "link", 1, &report, &(struct err){ "" });
 	assert_int_equal(report.n, 0);
-	disk_flip_bit(disk, "b", 1, &report, &(struct err){ "" });
+	(void)disk_flip_bit(disk, "b", 1, &report, &(struct err){ "" });
 	assert_non_null(strstr(buf_cstr(&report), "in `b`"));
 	lose_power(DISK_LOSS_DROP, 1);
 	assert_true(disk_read("b", &data));
@@ -359,34 +346,30 @@ static void assert_power_loss_fails(unsigned resource)
 	buf_done(&report);
 }
 
-static void contents_that_cannot_be_restored_are_an_error(void **state)
+static void contents_that_cannot_be_restored_are_an_error(void **)
 {
-	(void)state;
 	write_synced("./a", "old");
 	write_at("./a", 0, "new");
 	assert_power_loss_fails(RLIMIT_FSIZE);
 }
 
-static void a_replaced_file_that_cannot_be_restored_is_an_error(void **state)
+static void a_replaced_file_that_cannot_be_restored_is_an_error(void **)
 {
-	(void)state;
 	write_synced("./a", "old");
 	write_synced("./a.new", "new");
 	move("./a.new", "./a", 0);
 	assert_power_loss_fails(RLIMIT_FSIZE);
 }
 
-static void a_folder_that_cannot_be_listed_is_an_error(void **state)
+static void a_folder_that_cannot_be_listed_is_an_error(void **)
 {
-	(void)state;
 	write_at("./a", 0, "new");
 	assert_power_loss_fails(RLIMIT_NOFILE);
 }
 
-static void a_read_only_file_loses_its_unsynced_writes(void **state)
+static void a_read_only_file_loses_its_unsynced_writes(void **)
 {
 	struct stat st;
-	(void)state;
 	write_synced("./a", "old");
 	write_at("./a", 3, "new");
 	assert_int_equal(chmod("a", 0440), 0);

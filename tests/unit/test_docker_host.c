@@ -18,7 +18,7 @@
 
 static char folder[] = "/tmp/dlab-test-XXXXXX";
 
-static void test_container_id(void **state)
+static void test_container_id(void **)
 {
 	static const struct {
 		const char *mountinfo;
@@ -31,7 +31,6 @@ static void test_container_id(void **state)
 		{ "/hostname /etc/hostname ", false },
 		{ "", false },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		char id[CONTAINER_ID_LENGTH + 1] = "";
 		assert_int_equal(own_container_id(cases[i].mountinfo, id), cases[i].found);
@@ -52,10 +51,9 @@ static void expect_host_path(const json_t *container, const char *path, const ch
 	free(found);
 }
 
-static void test_host_paths(void **state)
+static void test_host_paths(void **)
 {
 	struct err e;
-	(void)state;
 	json_t *container = json_read(SLICE("{\"Mounts\": [{\"Source\": \"/cache\", \"Destination\": \"/lab/bin\"},"
 		"{\"Source\": \"/Users/me/my labs\", \"Destination\": \"/lab\"},"
 		"{\"Source\": \"\", \"Destination\": \"/lab/memory\"}]}"), &e);
@@ -86,14 +84,13 @@ static const char *runtime_of(char *const *argv)
 	return image ? image->program : "none";
 }
 
-static void test_runtime_of_a_command(void **state)
+static void test_runtime_of_a_command(void **)
 {
 	static const char *const scripts[][2] = {
 		{ "#!/usr/bin/env node\n", "node" }, { "#! /usr/bin/nodejs --harmony\n", "node" },
 		{ "#!/usr/bin/env -S java --source 17\n", "java" }, { "#!/usr/bin/env python3\nnode\n", "none" },
 		{ "#!", "none" }, { "", "none" },
 	};
-	(void)state;
 	assert_string_equal(runtime_of(COMMAND("node", "echo.js")), "node");
 	assert_string_equal(runtime_of(COMMAND("/opt/jdk/bin/java", "-jar", "a.jar")), "java");
 	assert_string_equal(runtime_of(COMMAND("python3", "node")), "none");
@@ -109,10 +106,9 @@ static int check_java(char *const *argv, struct err *e)
 	return runtime_image_check(runtime_image_for(argv, folder), argv, folder, e);
 }
 
-static void test_classes_for_a_newer_java(void **state)
+static void test_classes_for_a_newer_java(void **)
 {
 	struct err e;
-	(void)state;
 	char *package = xasprintf("%s/out.d/echo", folder);
 	assert_int_equal(folder_make(package, &e), 0);
 	free(package);

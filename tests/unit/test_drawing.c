@@ -122,12 +122,11 @@ static void test_malformed_reports_draw_nothing(void **state)
 	assert_false(r->board.drawing.used);
 }
 
-static void test_keys(void **state)
+static void test_keys(void **)
 {
 	struct slice keys = SLICE("{\"s\":\"a\\\"b\",\"n\":-2.5e1,\"huge\":1e999,\"list\":[1],\"yes\":true,\"mark\":3}");
 	char text[DRAWING_NAME];
 	double number = 0;
-	(void)state;
 	assert_true(drawing_text(keys, "s", text) && strcmp(text, "a\"b") == 0);
 	assert_false(drawing_text(keys, "list", text) || *text || drawing_text(keys, "absent", text));
 	assert_true(drawing_number(keys, "n", &number) && (int)number == -25);

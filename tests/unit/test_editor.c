@@ -35,9 +35,8 @@ static void expect_arguments(const char *program, const char *before, const char
 	free(path);
 }
 
-static void test_each_editor_opens_the_line(void **state)
+static void test_each_editor_opens_the_line(void **)
 {
-	(void)state;
 	expect_arguments("code-oss", "\"", "\" --wait", "[--wait][-g][./my node.c:7]");
 	expect_arguments("zeditor", "'", "'", "[./my node.c:7]");
 	expect_arguments("clion.sh", "", "", "[--line][7][./my node.c]");

@@ -14,7 +14,7 @@ static bool holds(const char *expected, const char *text, bool is_failure)
 	return expectation_holds(expected, &(struct measurement){ &value, 1, 1 }, &(struct measurement){ &five, 1, 1 });
 }
 
-static void expectations_tell_values_apart(void **state)
+static void expectations_tell_values_apart(void **)
 {
 	static const struct { const char *expected, *accepted, *rejected; } rows[] = {
 		{ "5", "5", "50" },
@@ -29,7 +29,6 @@ static void expectations_tell_values_apart(void **state)
 		{ "the same as above", "5", "6" },
 		{ "different from above", "6", "5" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		assert_true(holds(rows[i].expected, rows[i].accepted, false));
 		assert_false(holds(rows[i].expected, rows[i].rejected, false));
@@ -37,9 +36,8 @@ static void expectations_tell_values_apart(void **state)
 	}
 }
 
-static void a_failure_must_be_expected_by_name(void **state)
+static void a_failure_must_be_expected_by_name(void **)
 {
-	(void)state;
 	assert_true(holds("no reply or an error", "error 11", true));
 	assert_true(holds("no reply or an error", "no reply", true));
 	assert_false(holds("no reply or an error", "not asked", true));
@@ -47,10 +45,9 @@ static void a_failure_must_be_expected_by_name(void **state)
 	assert_false(holds("all different", "error 11", true));
 }
 
-static void a_measure_needs_a_name_and_nodes(void **state)
+static void a_measure_needs_a_name_and_nodes(void **)
 {
 	struct err e;
-	(void)state;
 	assert_int_equal(measure_validate("count leaders all", &e), 0);
 	assert_int_equal(measure_validate("count leaders", &e), -1);
 	assert_int_equal(measure_validate("replies n1 read", &e), -1);
@@ -79,12 +76,11 @@ static struct source *run_with_sends(struct arena *a, const int64_t *times_ns, s
 	return run;
 }
 
-static void an_action_counts_only_its_own_messages(void **state)
+static void an_action_counts_only_its_own_messages(void **)
 {
 	static const int64_t sends_ns[] = { 5, 10, 20, 25, 30 }, bounds_ns[] = { 10, 20, 30 };
 	static const char *const expected[] = { "1", "2" };
 	struct arena a;
-	(void)state;
 	arena_init(&a);
 	struct source *run = run_with_sends(&a, sends_ns, ARRAY_LEN(sends_ns));
 	for (size_t action = 0; action < ARRAY_LEN(expected); action++) {

@@ -101,14 +101,13 @@ static void assert_schedules(const char *const *expected, size_t n)
 #define EACH_FAULT(before, message) before ",lose" message, before ",hold" message, before ",repeat" message
 
 /* A lost ping has no pong. A held one has its pong two rounds later, and a repeated one has two. */
-static void every_pair_runs_once_across_commands(void **state)
+static void every_pair_runs_once_across_commands(void **)
 {
 	static const char *const expected[] = {
 		EACH_FAULT("storm", PING), EACH_FAULT("storm", PONG(0)), EACH_FAULT("storm,hold" PING, PONG(2)),
 		EACH_FAULT("storm,repeat" PING, PONG(0)), EACH_FAULT("storm,repeat" PING, PONG(2)),
 	};
 	struct tiny_search s = { .runs_per_command = 4 };
-	(void)state;
 	explore_row((struct test){ ROW(MESSAGE_FAULTS), .play = play_storm }, 2, &s);
 	assert_schedules(expected, ARRAY_LEN(expected));
 	assert_int_equal(s.singles, 6);
@@ -116,27 +115,25 @@ static void every_pair_runs_once_across_commands(void **state)
 	assert_int_equal(s.complete_depth, 2);
 }
 
-static void a_squall_spares_the_first_node(void **state)
+static void a_squall_spares_the_first_node(void **)
 {
 	static const char *const expected[] = { "storm,crash:n2:ping:0.1", "storm,restart:n2:ping:0.1" };
 	struct tiny_search s = { .runs_per_command = INT32_MAX };
-	(void)state;
 	explore_row((struct test){ ROW(SWARM_CRASH), .play = play_squall }, 1, &s);
 	assert_schedules(expected, ARRAY_LEN(expected));
 	assert_int_equal(s.complete_depth, 1);
 }
 
-static void fifo_links_get_no_old_copies(void **state)
+static void fifo_links_get_no_old_copies(void **)
 {
 	static const char *const expected[] = { "storm,hold" PING, "storm,hold" PONG(0) };
 	struct tiny_search s = { .runs_per_command = INT32_MAX };
-	(void)state;
 	explore_row((struct test){ ROW(SWARM_DELAY | SWARM_DUPLICATE), .play = play_storm,
 		.network = { .mean_ns = NS_PER_MS, .in_order = true } }, 1, &s);
 	assert_schedules(expected, ARRAY_LEN(expected));
 }
 
-static void schedules_are_validated(void **state)
+static void schedules_are_validated(void **)
 {
 	static const struct test variants[] = { { .nodes = 5 }, { 0 } }, explored[] = { { .nodes = 7 }, { 0 } };
 	static const struct test tests[] = { { .id = "one", .nodes = 1 },
@@ -147,7 +144,6 @@ static void schedules_are_validated(void **state)
 	const struct lab lab = { .id = "tiny", .tests = tests };
 	struct fault_schedule s;
 	struct err e;
-	(void)state;
 	assert_int_equal(fault_schedule_parse(&s, &lab, "storm.2,hold:n1:lin-kv:cas:1.12,crash:n1:timer:4.1", &e), 0);
 	assert_ptr_equal(s.workload.row, explored);
 	assert_int_equal(s.faults, 2);
@@ -166,12 +162,11 @@ static struct fault_point last_point(struct fault_points *f, struct trace *t, st
 	return points[n - 1];
 }
 
-static void an_entry_outranks_heartbeats_of_the_same_type(void **state)
+static void an_entry_outranks_heartbeats_of_the_same_type(void **)
 {
 	struct arena arena;
 	struct lanes lanes;
 	struct fault_point point;
-	(void)state;
 	arena_init(&arena);
 	lanes_init(&lanes, 2, 1);
 	struct trace *t = trace_new(&arena, &lanes);
@@ -207,9 +202,8 @@ static int count_requests(const struct workload *plan)
 	return n;
 }
 
-static void a_short_workload_has_up_to_twelve_requests(void **state)
+static void a_short_workload_has_up_to_twelve_requests(void **)
 {
-	(void)state;
 	assert_int_equal(count_requests(&(struct workload){ .clients = 12, .rate = 300, .duration_ms = 1500 }), 12);
 	assert_int_equal(count_requests(&(struct workload){ .clients = 3, .rate = 6, .duration_ms = 1500 }), 4);
 	assert_int_equal(count_requests(&(struct workload){ .clients = 1, .duration_ms = 1500 }), 4);

@@ -313,10 +313,9 @@ static const struct lie lies[] = {
 	{ "y", .to = 4, .set = "\"id\":7,\"text.a\":1" }, { .of = NULL },
 };
 
-static void sim_in_lockstep(void **state)
+static void sim_in_lockstep(void **)
 {
 	struct buf traces = BUF_EMPTY;
-	(void)state;
 	for (uint64_t seed = 1; seed <= seeds(24); seed++) {
 		prepare(&fabric_sim, NODES, seed % 3 ? "plain" : "ask", seed);
 		w->cluster.network = (struct network){ 2 * NS_PER_MS, .dist = DIST_EXPONENTIAL, .in_order = seed % 2 };
@@ -339,9 +338,8 @@ static bool can_trace(void)
 }
 
 /* These traces depend on the node's C library. */
-static void sim_with_traced_nodes(void **state)
+static void sim_with_traced_nodes(void **)
 {
-	(void)state;
 	if (!can_trace())
 		skip();
 	for (uint64_t seed = 1; seed <= seeds(6); seed++) {
@@ -353,9 +351,8 @@ static void sim_with_traced_nodes(void **state)
 	}
 }
 
-static void proc(void **state)
+static void proc(void **)
 {
-	(void)state;
 	for (uint64_t seed = 1; seed <= seeds(3); seed++) {
 		prepare(&fabric_proc, NODES, seed % 3 ? "plain" : "ask", seed);
 		w->cluster.network = (struct network){ NS_PER_MS, .in_order = seed % 2 };
@@ -365,9 +362,8 @@ static void proc(void **state)
 }
 
 /* While the node is paused, it gets several times as much as a pipe holds. */
-static void a_backlog_arrives_whole(void **state)
+static void a_backlog_arrives_whole(void **)
 {
-	(void)state;
 	for (int way = 0; way < 2 + can_trace(); way++) {
 		prepare(way == 0 ? &fabric_proc : &fabric_sim, NODES, way == 2 ? "own" : "plain", 1);
 		start();
@@ -426,9 +422,8 @@ static void expect_events(const struct misbehaviour *m, unsigned where)
 	buf_done(&text);
 }
 
-static void misbehaviour_is_an_event(void **state)
+static void misbehaviour_is_an_event(void **)
 {
-	(void)state;
 	for (const struct misbehaviour *m = misbehaviours; m < misbehaviours + ARRAY_LEN(misbehaviours); m++)
 		for (unsigned where = LOCKSTEP; where <= PROC; where *= 2) {
 			if (!(m->where & where) || (where == OWN_TIME && !can_trace()))
@@ -445,9 +440,8 @@ static void misbehaviour_is_an_event(void **state)
 }
 
 /* The second message finds its stdin closed, so the fabric notices the exit before it has polled the node's stdout. */
-static void the_last_output_comes_before_the_exit(void **state)
+static void the_last_output_comes_before_the_exit(void **)
 {
-	(void)state;
 	prepare(&fabric_proc, 1, "", 1);
 	start();
 	while (!w->node[0].is_ready)
@@ -464,10 +458,9 @@ static void the_last_output_comes_before_the_exit(void **state)
 /* --- what a fabric can do --- */
 
 /* Of two files from one step, a crash can undo the second, but only if the node is watched and down. */
-static void a_crash_can_tear_a_step(void **state)
+static void a_crash_can_tear_a_step(void **)
 {
 	struct buf what = BUF_EMPTY;
-	(void)state;
 	prepare(&fabric_sim, NODES, "plain", 1);
 	start();
 	w->ops->watch_writes(w->f, lane_bit(0) | lane_bit(1));
@@ -494,10 +487,9 @@ static char **server_command(const char *needs)
 	return argv;
 }
 
-static void a_server_node_names_its_needs(void **state)
+static void a_server_node_names_its_needs(void **)
 {
 	static const char *const programs[] = { "sh", "/bin/sh", "no-such-program", "/sh" };
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(programs); i++) {
 		struct err e = { "" };
 		char **argv = server_command(programs[i]);
@@ -508,13 +500,12 @@ static void a_server_node_names_its_needs(void **state)
 }
 
 /* For each fabric, the nodes are JSON nodes, have disks, are socket servers, or are server nodes. */
-static void each_fault_is_possible_or_refused(void **state)
+static void each_fault_is_possible_or_refused(void **)
 {
 	const struct fabric_ops *fabrics[] = { &fabric_sim, &fabric_proc, &fabric_docker };
 	const struct cluster clusters[] = { { .kind = CLUSTER_LINES }, { .has_disks = true }, { .kind = CLUSTER_SOCKETS },
 		{ .argv = server_command("sh") } };
 	struct buf table = BUF_EMPTY;
-	(void)state;
 	if (vtime_check(NO_ERROR) != 0)
 		skip();
 	buf_str(&table, "sim  proc docker\n");

@@ -18,9 +18,8 @@ enum { NODES = 3, PEERS = NODES + SERVICES };
 static const struct network base = { .mean_ns = 7 * NS_PER_MS, .jitter_ns = NS_PER_MS, .dist = DIST_NORMAL,
 	.loss_million = 100, .dup_million = 200, .reorder_million = 300, .rate_bps = 4000 };
 
-static uint16_t no_type(void *ctx, struct slice type)
+static uint16_t no_type(void *, struct slice)
 {
-	(void)ctx, (void)type;
 	return 0;
 }
 
@@ -96,13 +95,12 @@ static void inject_and_undo(struct fabric *f, const struct fault *fault)
 	free(after);
 }
 
-static void every_kind_is_undone(void **state)
+static void every_kind_is_undone(void **)
 {
 	char folder[] = "kinds-XXXXXX", program[] = "/bin/cat", marker[64], *argv[] = { program, NULL };
 	struct lanes lanes;
 	struct arena arena;
 	struct err e = { "" };
-	(void)state;
 	assert_non_null(mkdtemp(folder));
 	char *root = realpath(folder, NULL);
 	snprintf(marker, sizeof marker, "kinds-%ld", (long)getpid());
@@ -132,11 +130,10 @@ static void apply(struct moment *m, const struct lanes *l, const char *text)
 	moment_apply(m, l, &(struct event){ .kind = EVENT_FAULT, .src = LANE_NONE, .text = slice_of(text) });
 }
 
-static void a_moment_keeps_the_values_of_links(void **state)
+static void a_moment_keeps_the_values_of_links(void **)
 {
 	static struct moment m;
 	struct lanes l;
-	(void)state;
 	lanes_init(&l, NODES, 1);
 	apply(&m, &l, "loss * > * 30%");
 	for (int i = 0; i < 2 * MOMENT_SETTINGS_MAX; i++)

@@ -21,10 +21,9 @@ enum reader { PROMPT, SCENARIO, LAB_TXT, READERS };
 static struct lanes lanes;
 
 /* n1 leads, as roles_before_run assumes. */
-static const struct event *report(void *ctx, uint64_t seq)
+static const struct event *report(void *, uint64_t seq)
 {
 	static struct event e;
-	(void)ctx;
 	e.text = slice_of(seq == 1 ? "{\"role\":\"leader\"}" : "{\"role\":\"follower\"}");
 	return &e;
 }
@@ -104,12 +103,11 @@ static void assert_means(const char *line, const char *meaning)
 }
 
 /* An example is an indented line; two blanks precede its explanation. */
-static void every_spelling_of_the_manual(void **state)
+static void every_spelling_of_the_manual(void **)
 {
 	struct buf page = BUF_EMPTY;
 	struct err e = { "" };
 	unsigned kinds = 0;
-	(void)state;
 	assert_int_equal(file_read(DLAB_TESTS "/../stages/manual/faults.md", 1 << 20, &page, &e), 0);
 	for (const char *at = buf_cstr(&page); (at = strstr(at, "\n    ")); at++) {
 		char *line = xasprintf("%.*s", (int)strcspn(at + 5, "\n"), at + 5), *gap = strstr(line, "  ");
@@ -129,9 +127,8 @@ static void every_spelling_of_the_manual(void **state)
 	buf_done(&page);
 }
 
-static void short_forms_have_their_meaning(void **state)
+static void short_forms_have_their_meaning(void **)
 {
-	(void)state;
 	assert_means("crash leader", "kill n1");
 	assert_means("pause followers", "pause n2,n3,n4,n5");
 	assert_means("restart all", "start *");
@@ -151,9 +148,8 @@ static void assert_says(enum reader reader, const char *line, bool accepted, con
 	buf_done(&faults);
 }
 
-static void doubtful_faults_get_the_likely_intention(void **state)
+static void doubtful_faults_get_the_likely_intention(void **)
 {
-	(void)state;
 	for (enum reader r = PROMPT; r < READERS; r++) {
 		assert_says(r, "cut n1 n2,n3", false, "`cut n1 | n2,n3` for two sides, or `cut n1,n2,n3` for one group");
 		assert_says(r, "loss n1 n2 n3 5%", false, "could mean two things");
@@ -165,11 +161,10 @@ static void doubtful_faults_get_the_likely_intention(void **state)
 	assert_says(LAB_TXT, "kill leader for 1s at every step of put", false, "instead of a role");
 }
 
-static void a_clause_takes_decimal_times(void **state)
+static void a_clause_takes_decimal_times(void **)
 {
 	struct fault_clause c;
 	struct err e;
-	(void)state;
 	assert_int_equal(fault_clause_parse(&c, SLICE("0.5s pause n2 for 1.5s"), &e), 0);
 	assert_true(c.at_ms == 500 && c.for_ms == 1500 && slice_is(c.fault, "pause n2"));
 	assert_int_equal(fault_clause_parse(&c, SLICE("hold n1 > n2 every vote for 2s"), &e), 0);

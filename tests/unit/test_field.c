@@ -12,9 +12,8 @@
 
 enum { N1, N2, N3 };
 
-static void test_whole_numbers_have_many_spellings(void **state)
+static void test_whole_numbers_have_many_spellings(void **)
 {
-	(void)state;
 	static const struct { const char *text; int64_t value; } whole[] = {
 		{ "5", 5 }, { "5.0", 5 }, { "50e-1", 5 }, { "0.5E1", 5 }, { "-5.000", -5 }, { "-0.0", 0 },
 			{ "0e999999999999", 0 },
@@ -33,9 +32,8 @@ static void test_whole_numbers_have_many_spellings(void **state)
 		assert_false(slice_int(slice_of(others[i]), &value));
 }
 
-static void test_a_field_is_read_absent_or_unreadable(void **state)
+static void test_a_field_is_read_absent_or_unreadable(void **)
 {
-	(void)state;
 	struct slice body = SLICE("{ \"t\\u0065rm\" : 3.0, \"hash\":18446744073709551615, "
 		"\"vote\":null, \"key\":\"a\\u003d\\/\" }");
 	int64_t value = -1;
@@ -52,9 +50,8 @@ static void test_a_field_is_read_absent_or_unreadable(void **state)
 	assert_false(fields_same(body, SLICE("{\"key\":\"a=/\",\"term\":3}"), "term hash"));
 }
 
-static void test_a_document_survives_any_number(void **state)
+static void test_a_document_survives_any_number(void **)
 {
-	(void)state;
 	json_t *doc = field_document(SLICE(" {\"a\":[1.0,2.5,{\"\\u003c\":\"\\u00e9\"}],"
 		"\"b\":9223372036854775808,\"c\":-1e999,"
 		"\"d\":1767225600000000001,\"\":\"\"}\r\n"));
@@ -86,9 +83,8 @@ static const struct event *arrived(struct teller *w, const struct event *e)
 		&(struct event){ .kind = EVENT_RECV, .src = e->src, .dst = e->dst, .msg = e->msg, .type = e->type }));
 }
 
-static void test_any_id_links_a_reply(void **state)
+static void test_any_id_links_a_reply(void **)
 {
-	(void)state;
 	static const char *const ids[][2] = { { "0", "0" }, { "-1", "-1" }, { "7", "7.0" }, { "\"a=\"", "\"a\\u003d\"" },
 		{ "1767225600000000001", "1767225600000000001" }, { "18446744073709551615", "18446744073709551615" } };
 	struct teller *w = teller_new(3);
@@ -107,9 +103,8 @@ static void test_any_id_links_a_reply(void **state)
 	teller_free(w);
 }
 
-static void test_a_reply_answers_the_copy_that_arrived(void **state)
+static void test_a_reply_answers_the_copy_that_arrived(void **)
 {
-	(void)state;
 	struct teller *w = teller_new(3);
 	const struct trace *t = w->play.trace;
 	const struct event *first = sent(w, N1, N2, "{\"msg_id\":1}"), *other = sent(w, N1, N3, "{\"msg_id\":1}");
@@ -125,9 +120,8 @@ static void test_a_reply_answers_the_copy_that_arrived(void **state)
 	teller_free(w);
 }
 
-static void test_unset_ids_make_no_replies(void **state)
+static void test_unset_ids_make_no_replies(void **)
 {
-	(void)state;
 	struct teller *w = teller_new(3);
 	const struct trace *t = w->play.trace;
 	sent(w, N1, N2, "{\"type\":\"note\",\"time\":1,\"msg_id\":0,\"in_reply_to\":0}");
@@ -142,9 +136,8 @@ static void test_unset_ids_make_no_replies(void **state)
 
 /* --- fields that cannot be read --- */
 
-static void test_an_unreadable_field_is_named(void **state)
+static void test_an_unreadable_field_is_named(void **)
 {
-	(void)state;
 	struct teller *w = teller_new(3);
 	const struct event *vote = sent(w, N2, N1, "{\"type\":\"vote\",\"term\":\"3\"}");
 	int64_t term;

@@ -65,7 +65,7 @@ static void tell_step(struct teller *w, char step, struct finding *f)
 	record(w, (struct event){ .kind = step == 'l' ? EVENT_DROP : EVENT_RECV, .dst = 1, .msg = w->messages });
 }
 
-static void a_hint_asks_only_about_causes_with_signs(void **state)
+static void a_hint_asks_only_about_causes_with_signs(void **)
 {
 	static const struct { const char *story, *hint, *expected; } cases[] = {
 		{ "f!", "why?" IF_CRASH(" Saved?"), "why?" },
@@ -83,7 +83,6 @@ static void a_hint_asks_only_about_causes_with_signs(void **state)
 		{ "k!", "a" IF_CRASH("b" IF_LOSS("c") "d") "e", "abde" },
 		{ "f!", IF_CRASH("saved?"), "start at event 3; `dlab replay --around 3` shows its context" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct teller *w = teller_new(2);
 		struct finding f = { .rule = "rule", .hint = cases[i].hint, .nodes = lane_bit(0) };
@@ -102,7 +101,7 @@ static void add_field(void *shown, const char *label, const char *text)
 
 #define LONG_CAUSE "Does the node save its log after every change, as a follower and as a leader, and load all of it?"
 
-static void a_verdict_has_a_diagnosis_or_the_common_causes(void **state)
+static void a_verdict_has_a_diagnosis_or_the_common_causes(void **)
 {
 	static const struct { bool cites; const char *hint, *shown, *further; } cases[] = {
 		{ true, "it stopped. Why? Saved? Sent?", "[diagnosis: it stopped. Why?]", "Saved? Sent?" },
@@ -113,7 +112,6 @@ static void a_verdict_has_a_diagnosis_or_the_common_causes(void **state)
 		{ false, LONG_CAUSE " " LONG_CAUSE " " LONG_CAUSE, "[to check: " LONG_CAUSE " " LONG_CAUSE "]", LONG_CAUSE },
 		{ false, "compare the logs", "[to check: compare the logs]", "" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct teller *w = teller_new(2);
 		struct buf shown = BUF_EMPTY;
@@ -138,7 +136,7 @@ static void assert_advice(const struct teller *w, const char *expected)
 	buf_done(&shown);
 }
 
-static void only_a_fact_replaces_the_common_cause(void **state)
+static void only_a_fact_replaces_the_common_cause(void **)
 {
 	static const struct { enum advice_basis basis; uint64_t event; const char *shown; } cases[] = {
 		{ ADVICE_NOTE, 0, "[to check: is it saved?][note: odd]" },
@@ -148,7 +146,6 @@ static void only_a_fact_replaces_the_common_cause(void **state)
 		{ ADVICE_WARNING, 1, "[diagnosis: odd]" },
 		{ ADVICE_DROP, 1, "[diagnosis: odd]" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct teller *w = teller_new(2);
 		struct buf shown = BUF_EMPTY;
@@ -165,12 +162,11 @@ static void only_a_fact_replaces_the_common_cause(void **state)
 	}
 }
 
-static void a_warning_comes_last_unless_it_is_about_the_evidence(void **state)
+static void a_warning_comes_last_unless_it_is_about_the_evidence(void **)
 {
 	json_t *x = json_loads("{\"story\":[{\"seq\":5,\"evidence\":true}],\"call_stacks\":{\"events\":[[5,0]],"
 		"\"stacks\":[[{\"file\":\"src/a.c\",\"line\":7}]]}}", 0, NULL);
 	struct buf shown = BUF_EMPTY;
-	(void)state;
 	code_findings_add(x, (struct code_finding){ CODE_WARNING, "unrelated", "src/a.c", 9 });
 	code_findings_add(x, (struct code_finding){ CODE_WARNING, "related", "src/a.c", 7 });
 	code_findings_each(x, CODE_FIRST, add_field, &shown);
@@ -180,10 +176,9 @@ static void a_warning_comes_last_unless_it_is_about_the_evidence(void **state)
 	json_decref(x);
 }
 
-static void a_skipped_rule_withholds_the_common_cause(void **state)
+static void a_skipped_rule_withholds_the_common_cause(void **)
 {
 	struct teller *w = teller_new(2);
-	(void)state;
 	report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
 	play_skip(&w->play, "the full length of a long outage", "real time");
 	hint_withhold_if_unchecked(&w->play);
@@ -194,14 +189,13 @@ static void a_skipped_rule_withholds_the_common_cause(void **state)
 	teller_free(w);
 }
 
-static void a_question_that_the_events_answer_is_left_out(void **state)
+static void a_question_that_the_events_answer_is_left_out(void **)
 {
 	static const struct { int kind; bool is_claimed; const char *expected; } cases[] = {
 		{ EVENT_RECV, false, "sent? Arrived? Stored?" },
 		{ EVENT_RECV, true, "arrived? Stored?" },
 		{ EVENT_DROP, false, "sent? Stored?" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct teller *w = teller_new(2);
 		record_message(w, EVENT_SEND, 0, 1);
@@ -214,10 +208,9 @@ static void a_question_that_the_events_answer_is_left_out(void **state)
 	}
 }
 
-static void a_node_that_received_a_message_was_not_cut_off(void **state)
+static void a_node_that_received_a_message_was_not_cut_off(void **)
 {
 	static const int orders[][2] = { { EVENT_RECV, EVENT_DROP }, { EVENT_DROP, EVENT_RECV } };
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(orders); i++) {
 		struct teller *w = teller_new(2);
 		for (size_t k = 0; k < ARRAY_LEN(orders[i]); k++) {
@@ -246,12 +239,11 @@ static void tell_timer_step(struct teller *w, char step)
 	trace_append(trace, &timer);
 }
 
-static void a_stopped_timer_is_counted_from_the_last_restart(void **state)
+static void a_stopped_timer_is_counted_from_the_last_restart(void **)
 {
 	static const struct { const char *story; bool has_fired_once; } cases[] = {
 		{ "st", true }, { "stst", true }, { "sts", false },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct teller *w = teller_new(1);
 		for (const char *step = cases[i].story; *step; step++)
@@ -263,21 +255,19 @@ static void a_stopped_timer_is_counted_from_the_last_restart(void **state)
 	}
 }
 
-static void causes_are_listed_with_their_sentences(void **state)
+static void causes_are_listed_with_their_sentences(void **)
 {
 	const char *rest = "it restarted. Saved? Or sent? Is \"a?\" kept? See rule 3";
-	(void)state;
 	assert_true(slice_is(advice_take_cause(&rest), "it restarted. Saved? Or sent?"));
 	assert_true(slice_is(advice_take_cause(&rest), "Is \"a?\" kept? See rule 3"));
 	assert_int_equal(advice_take_cause(&rest).n, 0);
 }
 
-static void a_later_parts_terms_are_left_out(void **state)
+static void a_later_parts_terms_are_left_out(void **)
 {
 	static const char causes[] = "is the merge idempotent? Does a remove leave a tombstone?";
 	const struct lab *lab = registry_find("crdt");
 	struct buf first = BUF_EMPTY, later = BUF_EMPTY;
-	(void)state;
 	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
 	later_terms_filter(lab, &(struct test){ .part = &(struct part){ .id = "gset" } }, causes, &first);
 	later_terms_filter(lab, &(struct test){ .part = &(struct part){ .id = "text" } }, causes, &later);
@@ -287,10 +277,9 @@ static void a_later_parts_terms_are_left_out(void **state)
 	buf_done(&later);
 }
 
-static void padding_does_not_hide_a_sentence(void **state)
+static void padding_does_not_hide_a_sentence(void **)
 {
 	struct buf expected = BUF_EMPTY, seen = BUF_EMPTY;
-	(void)state;
 	claim_shorten(&expected, &seen, "rule", "cherry-000000000000000000000000000000... wins",
 		"peach-0000000000000000000000000000000... won");
 	assert_string_equal(buf_cstr(&expected), "cherry-0000000000... wins");
@@ -299,12 +288,11 @@ static void padding_does_not_hide_a_sentence(void **state)
 	buf_done(&seen);
 }
 
-static void a_cited_event_joins_full_evidence(void **state)
+static void a_cited_event_joins_full_evidence(void **)
 {
 	struct teller *w = teller_new(2);
 	struct finding f = { .rule = "rule" };
 	uint64_t cited = record_message(w, EVENT_SEND, 1, 0);
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(f.evidence); i++)
 		f.evidence[i] = record_message(w, EVENT_SEND, 0, 1);
 	f.hint = play_text(&w->play, "see: %s.", hint_cite(&w->play, cited));
@@ -334,9 +322,8 @@ static void tell_history(struct teller *w, const char *steps)
 	}
 }
 
-static bool take(struct play *p, const struct op *op, struct lin_op *out)
+static bool take(struct play *, const struct op *op, struct lin_op *out)
 {
-	(void)p;
 	out->f = strcmp(op->f, "read") == 0 ? LIN_READ : LIN_WRITE;
 	*(out->f == LIN_READ ? &out->result : &out->value) = op->value;
 	return true;
@@ -348,7 +335,7 @@ static void judge(struct teller *w)
 		need_order(&w->play, &(struct object){ .take = take, .model = &lin_register, .allows_timeouts = true });
 }
 
-static void the_evidence_is_a_whole_contradiction(void **state)
+static void the_evidence_is_a_whole_contradiction(void **)
 {
 	static const struct { const char *steps, *rule, *cited; } cases[] = { /* cited: x under each step that must be */
 		{ "w1 w2 r1", "an acknowledged operation takes effect", "x  x  x" },
@@ -360,7 +347,6 @@ static void the_evidence_is_a_whole_contradiction(void **state)
 		{ "w0 r0 r0 r0 r0 r0 w1 m2 m3 m4 m5 m6 m7 m8 m2 m3 m4 m5 m6 m7 m8 w9 w9 r1", "like a single copy",
 		  ".  .  .  .  .  .  x  .  .  .  .  .  .  .  .  .  .  .  .  .  .  x  x  x" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct teller *w = teller_new(1);
 		tell_history(w, cases[i].steps);
@@ -385,10 +371,9 @@ static void report_all(struct teller *w)
 		play_fail_ops(&w->play, ops, ARRAY_LEN(ops), (struct finding){ .rule = "rule" });
 }
 
-static void many_operations_keep_their_replies(void **state)
+static void many_operations_keep_their_replies(void **)
 {
 	struct teller *w = teller_new(1);
-	(void)state;
 	tell_history(w, "w1 w2 w3 w4 w5 w6 w7 r1");
 	report_all(w);
 	for (size_t i = 0; i < history_count(w->play.history); i++)

@@ -223,11 +223,10 @@ static void check_workload(const char *workload, uint64_t seeds)
 	assert_true(verdicts[LIN_PASS] > seeds / 100 && verdicts[LIN_FAIL] > seeds / 100);
 }
 
-static void levels_form_a_hierarchy(void **state)
+static void levels_form_a_hierarchy(void **)
 {
 	static const char *const workloads[] = { "register", "kv", "append", "list", "set", "counter", "queue", "lock",
 		"mutex", "list-append", "rw-register" };
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(workloads); i++)
 		check_workload(workloads[i], getenv("DLAB_SOAK") ? 30000 : 1000);
 }
@@ -237,7 +236,7 @@ static struct consistency_report verdict_of_key(struct arena *a, const struct co
 	return consistency_verdict(a, ((const int *)verdicts)[c->op->key], "", c->op, NULL);
 }
 
-static void the_worst_key_decides(void **state)
+static void the_worst_key_decides(void **)
 {
 	static const struct lin_op ops[] = {
 		{ .call = 1, .ret = 2, .key = 0, .index = 0 }, { .call = 3, .ret = 4, .key = 1, .index = 1 },
@@ -248,7 +247,6 @@ static void the_worst_key_decides(void **state)
 	};
 	const struct consistency_case history = { .op = ops, .n = ARRAY_LEN(ops), .keyed = true };
 	struct arena a;
-	(void)state;
 	arena_init(&a);
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct consistency_report r = consistency_by_key(&a, &history, verdict_of_key, rows[i].verdicts);

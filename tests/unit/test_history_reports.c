@@ -116,9 +116,8 @@ static size_t length_of(enum workload w, uint64_t seed)
 	return seed % 100 == 0 && (w <= KV || w == REGISTERS) ? 1200 : w <= KV || w >= BANK || w == SET ? 170 : 40;
 }
 
-static void a_correct_store_is_never_accused(void **state)
+static void a_correct_store_is_never_accused(void **)
 {
-	(void)state;
 	EACH_CASE(w, seed, seeds(w <= KV || w == REGISTERS ? 100 : 40)) {
 		struct consistency_report reports[OPS_LEVELS_MAX] = { { 0 } };
 		struct ops_file f;
@@ -139,9 +138,8 @@ static bool has_extra_fields(void)
 	return store.workload == COUNTER;
 }
 
-static void the_spelling_does_not_matter(void **state)
+static void the_spelling_does_not_matter(void **)
 {
-	(void)state;
 	EACH_CASE(w, seed, seeds(8)) {
 		struct ops_options options = generate(w, seed, 40, 6, NULL);
 		const char *expected = judge(EDN, options);
@@ -156,9 +154,8 @@ static void the_spelling_does_not_matter(void **state)
 }
 
 /* Ignoring the reads of nil equals not knowing their outcomes. */
-static void nil_reads_can_be_ignored(void **state)
+static void nil_reads_can_be_ignored(void **)
 {
-	(void)state;
 	for (uint64_t seed = 1; begin_case(0), seed <= seeds(100); seed++) {
 		struct ops_options options = generate(KV, seed, 24, 2, NULL), ignoring = options;
 		ignoring.ignore_nil_reads = true;
@@ -188,9 +185,8 @@ static void tally_search(const struct ops_file *f, enum lin_order order)
 	buf_done(&b);
 }
 
-static void reports_of_buggy_stores(void **state)
+static void reports_of_buggy_stores(void **)
 {
-	(void)state;
 	EACH_CASE(w, seed, golden_seeds(w <= KV || w >= KAFKA ? 300 : 80)) {
 		struct consistency_report reports[OPS_LEVELS_MAX] = { { 0 } };
 		struct ops_file f;
@@ -225,9 +221,8 @@ static const char *damaged(const char *text)
 		FORMAT("%.*s%s%s", (int)at, text, PICK(tokens), text + at + (length ? length : 1));
 }
 
-static void errors_for_damaged_files(void **state)
+static void errors_for_damaged_files(void **)
 {
-	(void)state;
 	EACH_CASE(w, seed, golden_seeds(300)) {
 		struct consistency_report reports[OPS_LEVELS_MAX] = { { 0 } };
 		struct ops_options options = generate(w, seed, 4, 0, NULL);

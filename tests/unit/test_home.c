@@ -135,9 +135,8 @@ static void need_at_all_sizes(struct dash *d, const char *part)
 	need(screen(d, 200, 50), part);
 }
 
-static void test_outside_a_workspace(void **state)
+static void test_outside_a_workspace(void **)
 {
-	(void)state;
 	enter(NULL);
 	need_at_all_sizes(open_home(false), "dlab new my-labs --lang python");
 	assert_int_equal(access(".dlab", F_OK), -1);
@@ -145,9 +144,8 @@ static void test_outside_a_workspace(void **state)
 	need_at_all_sizes(open_home(false), "Next: fix the workspace");
 }
 
-static void test_first_and_last_step(void **state)
+static void test_first_and_last_step(void **)
 {
-	(void)state;
 	enter("echo");
 	struct dash *d = open_home(false);
 	need_at_all_sizes(d, "Main path: 0 of");
@@ -166,13 +164,12 @@ static int open_run(void *opened, struct dash *d, const char *run, struct err *e
 	return dash_open(d, run, e);
 }
 
-static void test_failure(void **state)
+static void test_failure(void **)
 {
 	static const char *const parts[] = { "Main path: 2 of", "Next: quorum/enough-two", "dlab test quorum -t enough",
 		"Latest failure: quorum/enough-two", "no lost updates", "both 1070 and 1078", "n2 returned [1070]",
 		"o opens its run", "✓ echo", "● quorum", "○ raft" };
 	char opened[PATH_MAX] = "";
-	(void)state;
 	enter_half_way(SEEN);
 	struct dash *d = open_home(false);
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
@@ -205,9 +202,8 @@ static const char *latest(void)
 	return f.lab ? f.test->id : "none";
 }
 
-static void test_which_failure(void **state)
+static void test_which_failure(void **)
 {
-	(void)state;
 	enter("echo");
 	record("no-such-lab", "one", "a", 9000);
 	record("echo", "no-such-test", "a", 9000);
@@ -226,9 +222,8 @@ static void test_which_failure(void **state)
 }
 
 /* A pass with another seed does not clear a safety violation. */
-static void test_violation(void **state)
+static void test_violation(void **)
 {
-	(void)state;
 	enter("echo");
 	record_all(&(struct progress_result){ .lab = "echo", .test = "storm", .verdict = "FAIL", .rule = "integrity",
 		.violated = "integrity", .violated_seed = 31, .seed = 31, .first_seed = 31, .last_seed = 31 }, 1);
@@ -240,10 +235,9 @@ static void test_violation(void **state)
 	need(text, "✗ echo");
 }
 
-static void test_every_lab_can_be_selected(void **state)
+static void test_every_lab_can_be_selected(void **)
 {
 	static const struct { int w, h; } sizes[] = { { 60, 20 }, { 80, 24 }, { 120, 20 }, { 160, 42 } };
-	(void)state;
 	enter_half_way(SEEN);
 	struct dash *d = open_home(true);
 	for (size_t i = 0; i < ARRAY_LEN(sizes); i++)
@@ -259,10 +253,9 @@ static void test_every_lab_can_be_selected(void **state)
 }
 
 /* A verdict quotes a node, which may have sent anything. */
-static void test_any_size_and_text(void **state)
+static void test_any_size_and_text(void **)
 {
 	char seen[5000];
-	(void)state;
 	memset(seen, 'x', sizeof seen);
 	memcpy(seen, "\033[2J\xff\n\n", 7);
 	seen[sizeof seen - 1] = '\0';

@@ -34,16 +34,14 @@ static bool compare(const char *text, size_t n)
 	return taken;
 }
 
-static void reads_plain_texts(void **state)
+static void reads_plain_texts(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(plain); i++)
 		assert_true(compare(plain[i], strlen(plain[i])));
 }
 
-static void leaves_the_rest_to_jansson(void **state)
+static void leaves_the_rest_to_jansson(void **)
 {
-	(void)state;
 	static const char *const others[] = {
 		"1.5", "[1e3]", "9223372036854775807", "\"\\u0041\"", "\"\xc3\xa9\"", "{\"\\n\":1}",
 	};
@@ -56,18 +54,16 @@ static void leaves_the_rest_to_jansson(void **state)
 	}
 }
 
-static void declines_deep_nesting(void **state)
+static void declines_deep_nesting(void **)
 {
-	(void)state;
 	static char text[1 << 20];
 	memset(text, '[', sizeof text / 2);
 	memset(text + sizeof text / 2, ']', sizeof text / 2);
 	assert_false(compare(text, sizeof text));
 }
 
-static void agrees_on_every_prefix_and_changed_byte(void **state)
+static void agrees_on_every_prefix_and_changed_byte(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(plain); i++)
 		for (size_t at = 0, n = strlen(plain[i]); at < n; at++) {
 			char *text = xstrdup(plain[i]);

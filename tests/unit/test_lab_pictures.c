@@ -208,10 +208,8 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 
 static struct lanes lanes;
 
-static struct slice no_type_name(void *ctx, uint16_t type)
+static struct slice no_type_name(void *, uint16_t)
 {
-	(void)ctx;
-	(void)type;
 	return SLICE("");
 }
 
@@ -280,9 +278,8 @@ static int marked_items(const struct observer *v)
 	return n;
 }
 
-static void test_each_lab(void **state)
+static void test_each_lab(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct observer *v = play(cases[i].lab, cases[i].script, (struct observed_failure){ 0 });
 		expect_cells(v, false, cases[i].cells);
@@ -298,12 +295,11 @@ static void test_each_lab(void **state)
 }
 
 /* Gives each field in turn another value. The evidence must still be marked. */
-static void test_malformed_bodies(void **state)
+static void test_malformed_bodies(void **)
 {
 	static const char *const values[] = {
 		"null", "''", "-1", "9223372036854775807", "1e999", "[]", "[[],[0],7,'n9',{}]", "{'n1':[[1],2],'':{}}", "{"
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
 		for (const char *script = cases[i].script, *colon = script; (colon = strchr(colon + 1, ':'));)
 			for (size_t k = 0; k < ARRAY_LEN(values); k++) {
@@ -317,11 +313,10 @@ static void test_malformed_bodies(void **state)
 			}
 }
 
-static void test_old_evidence_stays(void **state)
+static void test_old_evidence_stays(void **)
 {
 	enum { VALUES = 3 * CHART_COLUMNS };
 	struct buf b = BUF_EMPTY;
-	(void)state;
 	for (int i = 0; i < VALUES; i++)
 		buf_printf(&b, OP("n1", "'broadcast','message':%d", "'broadcast_ok'"), i);
 	buf_str(&b, OP("n2", "'read'", "'read_ok','messages':[]"));
@@ -334,12 +329,11 @@ static void test_old_evidence_stays(void **state)
 }
 
 /* A read that lacks the subject marks only that, and not the elements that it has. */
-static void test_only_claims_are_marked(void **state)
+static void test_only_claims_are_marked(void **)
 {
 	static const char script[] = OP("n2", "'add','element':9", "'add_ok'")
 		OP("n1", "'read'", "'read_ok','value':[1,2]");
 	struct observed_failure failure = { { 2, 4 }, { false, true }, { "element" }, { "9" }, 0 };
-	(void)state;
 	struct observer *v = play("crdt", script, failure);
 	expect_cells(v, true, "9: n1=lacks n2=added;");
 	const struct chart_column *subject = &v->chart.table[0].column[2];
@@ -351,11 +345,10 @@ static void test_only_claims_are_marked(void **state)
 	observer_free(v);
 }
 
-static void test_crashed_node_keeps_its_row(void **state)
+static void test_crashed_node_keeps_its_row(void **)
 {
 #define APPLIED(index) "apply n1 n1 {'type':'apply','index':" #index ",'term':1,'command':'a'}\n"
 	struct observed_failure failure = { { 2 }, { true }, { "log index" }, { "2" }, 0 };
-	(void)state;
 	struct observer *v = play("raft", APPLIED(1) APPLIED(2) "kill n1 n1\n", failure);
 	expect_cells(v, false, "1: n1=t1 a;2: n1=t1 a;");
 	observer_free(v);
@@ -374,28 +367,25 @@ static void expect_bars(const char *lab, const char *script, const char *first, 
 	observer_free(v);
 }
 
-static void test_labs_with_only_a_timeline(void **state)
+static void test_labs_with_only_a_timeline(void **)
 {
-	(void)state;
 	expect_bars("tracing", TRACED, "a, root of trace abcd", "b, trace abcd");
 	expect_bars("txn", TRANSACTIONS, "read k3=7, add k4=1: commit", "add k4=2: conflict");
 }
 
-static void test_setup_requests_get_no_bar(void **state)
+static void test_setup_requests_get_no_bar(void **)
 {
 	static const char script[] = OP("n1", "'init'", "'init_ok'") OP("n1", "'topology','topology':{}", "'topology_ok'")
 		OP("n1", "'generate'", "'generate_ok','id':1");
-	(void)state;
 	struct observer *v = play("unique-ids", script, (struct observed_failure){ 0 });
 	assert_int_equal(v->chart.items, 1);
 	assert_non_null(strstr(v->chart.item[0].text.s, "generate"));
 	observer_free(v);
 }
 
-static void test_restart_stays_with_a_cited_crash(void **state)
+static void test_restart_stays_with_a_cited_crash(void **)
 {
 	struct buf b = BUF_EMPTY;
-	(void)state;
 	buf_str(&b, "kill n2 n2\nstart n2 n2\n");
 	for (int i = 0; i < 2 * CHART_ITEMS; i++)
 		buf_str(&b, OP("n1", "'read'", "'read_ok'"));

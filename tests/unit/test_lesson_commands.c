@@ -96,10 +96,9 @@ static int check_part(const struct lab *lab, const struct part *part)
 	return commands;
 }
 
-static void every_exercise_fits(void **state)
+static void every_exercise_fits(void **)
 {
 	int commands = 0;
-	(void)state;
 	for (const struct lab *lab = NULL; (lab = roadmap_after(lab));)
 		for (const struct part *part = NULL; (part = catalogue_next_part(lab, part));)
 			commands += check_part(lab, part);
@@ -107,7 +106,7 @@ static void every_exercise_fits(void **state)
 	assert_true(commands > 300);
 }
 
-static void prose_gives_way_to_commands(void **state)
+static void prose_gives_way_to_commands(void **)
 {
 	static const char page[] = "**See it.** Start `dlab run x`, and type these lines into it, one after the other, "
 		"without haste:\n\n    kill n1\n    go 5\n\nWhy?\n";
@@ -117,7 +116,6 @@ static void prose_gives_way_to_commands(void **state)
 		[4] = ("See it. Start `dlab run x`, and type these lines into it, one after the other,\nwithout haste:\n"
 			"    kill n1\n    go 5\n"),
 	};
-	(void)state;
 	for (int rows = 2; rows <= 4; rows++) {
 		struct buf note = note_at(slice_of(page), page, rows);
 		assert_string_equal(buf_cstr(&note), notes[rows]);

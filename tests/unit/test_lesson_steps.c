@@ -24,7 +24,7 @@ static const char LESSON[] =
 	"5. *Persist.*\n"
 	"6. *Finish* with `save`.\n\nThat is all.\n### Break it\n1. Run `away`.\n";
 
-static void test_steps_are_grouped_by_the_tests_that_they_pass(void **state)
+static void test_steps_are_grouped_by_the_tests_that_they_pass(void **)
 {
 	static const struct { const char *test; int first, last; } rows[] = {
 		{ "garbage", 0, 1 }, { "calm", 0, 1 }, { "loss", 2, 3 }, { "duplicates", 2, 3 },
@@ -32,7 +32,6 @@ static void test_steps_are_grouped_by_the_tests_that_they_pass(void **state)
 	};
 	const struct lab *lab = catalogue_lab("exactly-once");
 	struct lesson_steps steps;
-	(void)state;
 	lesson_steps_read(&steps, slice_of(LESSON), lab, catalogue_test(lab, "calm")->part);
 	assert_int_equal(steps.n, 6);
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -47,7 +46,7 @@ static void test_steps_are_grouped_by_the_tests_that_they_pass(void **state)
 	assert_true(slice_ends_with(steps.step[5].text, "That is all.\n"));
 }
 
-static void test_a_mark_finds_its_step_by_a_label_or_else_by_the_title(void **state)
+static void test_a_mark_finds_its_step_by_a_label_or_else_by_the_title(void **)
 {
 	static const char lesson[] = "## Part 2, log: logs\n### " LESSON_STEPS "\n\n"
 		"1. *Send an entry.* `log-agree` still fails.\n2. *Store it.*\n3. *Reply.* Mark: `log-agree/stored`.\n"
@@ -55,7 +54,6 @@ static void test_a_mark_finds_its_step_by_a_label_or_else_by_the_title(void **st
 	const struct lab *lab = catalogue_lab("raft");
 	const struct test *t = catalogue_test(lab, "log-agree");
 	struct lesson_steps steps;
-	(void)state;
 	lesson_steps_read(&steps, slice_of(lesson), lab, t->part);
 	assert_int_equal(lesson_steps_naming(&steps, t, &t->marks[0]), 0);
 	assert_int_equal(lesson_steps_naming(&steps, t, &t->marks[1]), 2);
@@ -121,9 +119,8 @@ static void check_lesson(const struct lab *lab, bool challenge)
 	buf_done(&text);
 }
 
-static void test_every_part_has_steps_that_own_their_tests_except_in_challenge_mode(void **state)
+static void test_every_part_has_steps_that_own_their_tests_except_in_challenge_mode(void **)
 {
-	(void)state;
 	for (const struct lab *lab = NULL; (lab = roadmap_after(lab));) {
 		check_lesson(lab, false);
 		check_lesson(lab, true);

@@ -138,12 +138,11 @@ static struct run *every_feature(void)
 	return r;
 }
 
-static void test_golden(void **state)
+static void test_golden(void **)
 {
 	static const struct { int w, h; bool ascii; } sizes[] = { { 100, 28, false }, { 80, 14, true }, { 60, 5, true } };
 	struct run *r = every_feature();
 	struct buf now = BUF_EMPTY;
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(sizes); i++) {
 		r->dash.ascii = sizes[i].ascii;
 		buf_printf(&now, "== %dx%d\n%s", sizes[i].w, sizes[i].h, screen(r, sizes[i].w, sizes[i].h, i == 1));
@@ -153,10 +152,9 @@ static void test_golden(void **state)
 	run_free(r);
 }
 
-static void test_blocks_are_to_scale_and_grow_with_the_screen(void **state)
+static void test_blocks_are_to_scale_and_grow_with_the_screen(void **)
 {
 	struct run *r = run_new(1);
-	(void)state;
 	show(r, 0, "two", "'row':'a','size':2");
 	show(r, 0, "one", "'row':'a','size':1");
 	show(r, 0, "below", "'row':'b','column':2");
@@ -192,20 +190,18 @@ static int first_row_height(int rows, const char *keys)
 	return height;
 }
 
-static void test_planned_rows_keep_their_height(void **state)
+static void test_planned_rows_keep_their_height(void **)
 {
-	(void)state;
 	assert_true(first_row_height(2, "") > first_row_height(4, ""));
 	assert_int_equal(first_row_height(2, ",'rows':4"), first_row_height(4, ""));
 	assert_int_equal(first_row_height(5, ",'rows':4"), first_row_height(5, ""));
 	assert_int_equal(first_row_height(2, ",'rows':1e30"), 1);
 }
 
-static void test_every_block_is_drawn_or_counted(void **state)
+static void test_every_block_is_drawn_or_counted(void **)
 {
 	enum { BLOCKS = 60 };
 	struct run *r = run_new(1);
-	(void)state;
 	for (int i = 0; i < BLOCKS; i++)
 		show(r, 0, arena_printf(&r->arena, "key%d", i),
 			i < 20 ? "'row':'r'" : arena_printf(&r->arena, "'row':'r','box':%d", i / 7));
@@ -220,10 +216,9 @@ static void test_every_block_is_drawn_or_counted(void **state)
 	run_free(r);
 }
 
-static void test_rows_and_items_that_are_left_out_are_counted(void **state)
+static void test_rows_and_items_that_are_left_out_are_counted(void **)
 {
 	struct run *r = run_new(1);
-	(void)state;
 	for (int i = 0; i < DRAWING_ITEMS + 3; i++)
 		show(r, 0, arena_printf(&r->arena, "%d", i), arena_printf(&r->arena, "'row':%d", i));
 	open_run(r);
@@ -232,7 +227,7 @@ static void test_rows_and_items_that_are_left_out_are_counted(void **state)
 	run_free(r);
 }
 
-static void test_extreme_items_stay_inside_any_rectangle(void **state)
+static void test_extreme_items_stay_inside_any_rectangle(void **)
 {
 	static const char *const keys[] = { "", "'size':1e300", "'size':-1,'column':-5", "'row':1,'size':1e-300",
 		"'row':1,'column':1e18,'arrow':'far away'", "'row':[],'box':{},'size':'x','order':null,'rank':'r','mark':1",
@@ -241,7 +236,6 @@ static void test_extreme_items_stay_inside_any_rectangle(void **state)
 		"'row':3,'box':'a very long name for a box that goes on and on and on','mark':'focus','detail':'a b c d e'" };
 	struct run *r = run_new(NODES_MAX);
 	struct grid g;
-	(void)state;
 	for (size_t i = 0; i < 2 * ARRAY_LEN(keys); i++)
 		show_in(r, i < ARRAY_LEN(keys) ? "one" : "two", (int)i, arena_printf(&r->arena, "%zu", i),
 			keys[i % ARRAY_LEN(keys)]);
@@ -263,10 +257,9 @@ static void test_extreme_items_stay_inside_any_rectangle(void **state)
 
 /* --- the frame --- */
 
-static void test_the_line_of_nodes(void **state)
+static void test_the_line_of_nodes(void **)
 {
 	struct run *r = run_new(40);
-	(void)state;
 	show(r, 0, "a", "");
 	for (int n = 20; n < 40; n++)
 		add(r, EVENT_EXIT, n, "");
@@ -277,10 +270,9 @@ static void test_the_line_of_nodes(void **state)
 	run_free(r);
 }
 
-static void test_the_sides_of_a_partition(void **state)
+static void test_the_sides_of_a_partition(void **)
 {
 	struct run *r = run_new(3);
-	(void)state;
 	show(r, 0, "a", "");
 	add(r, EVENT_FAULT, LANE_NONE, "cut n1,n3 | n2");
 	open_run(r);
@@ -288,10 +280,9 @@ static void test_the_sides_of_a_partition(void **state)
 	run_free(r);
 }
 
-static void test_a_partition_separates_declared_rows(void **state)
+static void test_a_partition_separates_declared_rows(void **)
 {
 	struct run *r = run_new(3);
-	(void)state;
 	show(r, 0, "a", "'row':'a','empty':true");
 	show(r, 1, "b", "'row':'b','empty':true");
 	show(r, 2, "c", "'row':'c','empty':true");
@@ -306,10 +297,9 @@ static void test_a_partition_separates_declared_rows(void **state)
 	run_free(r);
 }
 
-static void test_a_cut_separates_rows_although_a_third_node_reaches_both(void **state)
+static void test_a_cut_separates_rows_although_a_third_node_reaches_both(void **)
 {
 	struct run *r = run_new(3);
-	(void)state;
 	show(r, 0, "a", "'row':'a','empty':true");
 	show(r, 1, "b", "'row':'b','empty':true");
 	add(r, EVENT_FAULT, LANE_NONE, "cut n1 | n2");
@@ -318,7 +308,7 @@ static void test_a_cut_separates_rows_although_a_third_node_reaches_both(void **
 	run_free(r);
 }
 
-static void test_whatever_stands_for_a_node_is_marked(void **state)
+static void test_whatever_stands_for_a_node_is_marked(void **)
 {
 	static const struct { const char *at, *keys, *down, *paused; } cases[] = {
 		{ "n2", "'label':'host n2','detail':'served 4'", "x host n2 down", "= host n2 paused" },
@@ -327,7 +317,6 @@ static void test_whatever_stands_for_a_node_is_marked(void **state)
 		{ "t", "'box':'n2 has 5'", "x n2 down: has 5", "= n2 paused: has 5" },
 		{ "r", "'row':'r','empty':true,'label':'n2 backup'", "x n2 down ", "= n2 paused " },
 	};
-	(void)state;
 	for (size_t i = 0; i < 2 * ARRAY_LEN(cases); i++) {
 		struct run *r = run_new(3);
 		show(r, 0, cases[i / 2].at, cases[i / 2].keys);
@@ -341,10 +330,9 @@ static void test_whatever_stands_for_a_node_is_marked(void **state)
 	}
 }
 
-static void test_a_crashed_observer_does_not_cross_out_a_live_node(void **state)
+static void test_a_crashed_observer_does_not_cross_out_a_live_node(void **)
 {
 	struct run *r = run_new(2);
-	(void)state;
 	show(r, 0, "n2", "'label':'host n2'");
 	show(r, 0, "belief", "'label':'n2 alive'");
 	add(r, EVENT_EXIT, 0, "");
@@ -355,11 +343,10 @@ static void test_a_crashed_observer_does_not_cross_out_a_live_node(void **state)
 	run_free(r);
 }
 
-static void test_one_index_is_one_column(void **state)
+static void test_one_index_is_one_column(void **)
 {
 	static const int last[] = { 71, 70, 9 }; /* each replica shows three entries */
 	struct run *r = run_new(3);
-	(void)state;
 	for (int node = 0; node < 3; node++)
 		for (int index = last[node] - 2; index <= last[node]; index++)
 			show(r, node, arena_printf(&r->arena, "%d/%d", node, index),
@@ -374,10 +361,9 @@ static void test_one_index_is_one_column(void **state)
 	run_free(r);
 }
 
-static void test_pictures_share_the_height_by_need(void **state)
+static void test_pictures_share_the_height_by_need(void **)
 {
 	struct run *r = run_new(1);
-	(void)state;
 	for (int i = 0; i < 5; i++)
 		show_in(r, "first", 0, arena_printf(&r->arena, "%d", i), arena_printf(&r->arena, "'row':%d", i));
 	show_in(r, "second", 0, "only", "");
@@ -392,10 +378,9 @@ static void test_pictures_share_the_height_by_need(void **state)
 	run_free(r);
 }
 
-static void test_the_table_command(void **state)
+static void test_the_table_command(void **)
 {
 	struct run *r = run_new(1);
-	(void)state;
 	show(r, 0, "block", "");
 	add(r, EVENT_SHOW, 0, "{\"type\":\"show\",\"what\":\"log\",\"at\":1,\"text\":\"cell\"}");
 	open_run(r);

@@ -32,9 +32,8 @@ static void generate(struct rng *rng, struct lin_op *ops, int64_t lists[KEYS][OP
 	}
 }
 
-static void agrees_with_whole_lists(void **state)
+static void agrees_with_whole_lists(void **)
 {
-	(void)state;
 	size_t passed = 0;
 	for (uint64_t seed = 0; seed < SEEDS; seed++) {
 		struct rng rng;

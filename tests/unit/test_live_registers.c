@@ -249,9 +249,8 @@ static void compare(struct shape shape)
 
 /* --- tests --- */
 
-static void test_short_histories(void **state)
+static void test_short_histories(void **)
 {
-	(void)state;
 	struct shape shape = { .histories = 200, .ops = 24, .clients = 4, .unknown_percent = 15, .events_per_check = 8 };
 	for (shape.keys = 1; shape.keys <= KEYS_MAX; shape.keys += 2)
 		for (shape.values = 0; shape.values <= 3; shape.values += 3)
@@ -259,9 +258,8 @@ static void test_short_histories(void **state)
 				compare(shape);
 }
 
-static void test_old_data(void **state)
+static void test_old_data(void **)
 {
-	(void)state;
 	struct shape shape = { .histories = 500, .ops = 16, .clients = 3, .keys = 1, .values = 4, .cas_percent = 30,
 		.unknown_percent = 15, .events_per_check = 8, .has_old_data = true };
 	compare(shape);
@@ -272,9 +270,8 @@ static void test_old_data(void **state)
 static const struct shape long_history = { .histories = 20, .ops = 500, .clients = 4, .keys = 1, .cas_percent = 20,
 	.unknown_percent = 2, .events_per_check = 30 };
 
-static void test_cut_histories(void **state)
+static void test_cut_histories(void **)
 {
-	(void)state;
 	struct shape shape = long_history;
 	compare(shape);
 	shape.cas_percent = 0;
@@ -285,9 +282,8 @@ static void test_cut_histories(void **state)
 }
 
 /* If values repeat, a cut cannot always tell whether an update of unknown outcome has already had its effect. */
-static void test_cut_histories_with_repeated_values(void **state)
+static void test_cut_histories_with_repeated_values(void **)
 {
-	(void)state;
 	struct shape shape = long_history;
 	shape.values = 8;
 	shape.unknown_percent = 0;
@@ -307,9 +303,8 @@ static void add_op(struct sample *s, struct lin_op op)
 	s->op[s->n++] = op;
 }
 
-static void test_an_unknown_outcome_takes_effect_once_across_a_cut(void **state)
+static void test_an_unknown_outcome_takes_effect_once_across_a_cut(void **)
 {
-	(void)state;
 	static struct sample s;
 	for (int was_seen = 0; was_seen <= 1; was_seen++) {
 		s = (struct sample){ .shape = &long_history, .model = lin_cas_register };
@@ -324,9 +319,8 @@ static void test_an_unknown_outcome_takes_effect_once_across_a_cut(void **state)
 }
 
 /* Two writes of one value have an unknown outcome, so it can appear twice, but not a third time. */
-static void test_equal_updates_take_effect_once_each_across_a_cut(void **state)
+static void test_equal_updates_take_effect_once_each_across_a_cut(void **)
 {
-	(void)state;
 	static struct sample s;
 	for (int seen = 0; seen <= 2; seen++) {
 		s = (struct sample){ .shape = &long_history, .model = lin_cas_register };
@@ -366,9 +360,8 @@ static void generate_hard_history(struct sample *s, int refusals, int64_t last_r
 	add_op(s, (struct lin_op){ .f = LIN_READ, .result = last_read });
 }
 
-static void test_stale_reads_are_found_when_the_search_gives_up(void **state)
+static void test_stale_reads_are_found_when_the_search_gives_up(void **)
 {
-	(void)state;
 	static struct sample s;
 	static const struct { int refusals; int64_t last_read; bool gives_up, is_found; } cases[] = {
 		{ 15, NEW, false, false }, { 15, OLD, true, true }, { 15, LIN_NIL, true, true },
@@ -382,9 +375,8 @@ static void test_stale_reads_are_found_when_the_search_gives_up(void **state)
 	}
 }
 
-static void test_a_repeated_write_is_found_when_the_search_gives_up(void **state)
+static void test_a_repeated_write_is_found_when_the_search_gives_up(void **)
 {
-	(void)state;
 	static struct sample s;
 	struct check_run check = { 0 };
 	generate_hard_history(&s, 31, 7);

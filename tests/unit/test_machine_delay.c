@@ -8,7 +8,7 @@
 
 #include "fabric/machine_delay.h"
 
-static void only_a_long_delay_from_outside_counts(void **state)
+static void only_a_long_delay_from_outside_counts(void **)
 {
 	static const struct {
 		int64_t delay_ms, own_cpu_s, other_cpu_s;
@@ -25,7 +25,6 @@ static void only_a_long_delay_from_outside_counts(void **state)
 		{ 5000, 1, 0, DELAY_START, DELAY_SEVERE },    /* a slow engine on an idle machine */
 		{ 5000, 19, 1, DELAY_START, DELAY_USUAL },    /* the nodes starve the engine */
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct delay_evidence e = { .elapsed_ns = 10 * NS_PER_S, .own_cpu_ns = cases[i].own_cpu_s * NS_PER_S,
 			.other_cpu_ns = cases[i].other_cpu_s * NS_PER_S };
@@ -34,12 +33,11 @@ static void only_a_long_delay_from_outside_counts(void **state)
 	}
 }
 
-static void the_most_harmful_delay_is_named(void **state)
+static void the_most_harmful_delay_is_named(void **)
 {
 	const struct delay_evidence e = { .other_cpu_ns = 1,
 		.longest_ns = { [DELAY_FAULT] = NS_PER_S, [DELAY_START] = 2 * NS_PER_S } };
 	struct machine_delay worst = machine_delay_decide(&e);
-	(void)state;
 	assert_string_equal(worst.text, "the Docker engine took 1000 ms to apply a fault");
 }
 

@@ -63,9 +63,8 @@ static bool is_signed_by(const json_t *doc, const char *name)
 	return strcmp(digits, json_get_string(doc, "sig", "")) == 0;
 }
 
-static void a_number_changes_by_one_and_is_signed_again(void **state)
+static void a_number_changes_by_one_and_is_signed_again(void **)
 {
-	(void)state;
 	unsigned views = 0;
 	for (uint64_t seed = 0; seed < SEEDS; seed++) {
 		json_t *doc = mutated(ALTERED_NUMBER, VOTE(5, "x", "n1", SIG_A), NULL, seed);
@@ -79,9 +78,8 @@ static void a_number_changes_by_one_and_is_signed_again(void **state)
 	assert_int_equal(views, 1U << 4 | 1U << 6);
 }
 
-static void a_value_changes_only_to_another(void **state)
+static void a_value_changes_only_to_another(void **)
 {
-	(void)state;
 	json_t *doc = mutated(ALTERED_VALUE, VOTE(5, "x", "n1", SIG_A), NULL, 1);
 	assert_string_equal(json_get_string(doc, "value", ""), "nil");
 	assert_true(is_signed_by(doc, "n1"));
@@ -89,9 +87,8 @@ static void a_value_changes_only_to_another(void **state)
 	json_decref(doc);
 }
 
-static void a_false_author_does_not_lend_its_key(void **state)
+static void a_false_author_does_not_lend_its_key(void **)
 {
-	(void)state;
 	for (uint64_t seed = 0; seed < SEEDS; seed++) {
 		json_t *doc = mutated(ALTERED_AUTHOR, VOTE(5, "x", "n1", SIG_A), NULL, seed);
 		assert_string_not_equal(json_get_string(doc, "by", "n1"), "n1");
@@ -101,16 +98,14 @@ static void a_false_author_does_not_lend_its_key(void **state)
 	}
 }
 
-static void a_relayed_message_keeps_its_fields(void **state)
+static void a_relayed_message_keeps_its_fields(void **)
 {
-	(void)state;
 	assert_null(mutated(ALTERED_NUMBER, VOTE(5, "x", "n2", SIG_A), NULL, 1));
 	assert_null(mutated(ALTERED_VALUE, VOTE(5, "x", "n2", SIG_A), NULL, 1));
 }
 
-static void the_inner_signature_is_broken(void **state)
+static void the_inner_signature_is_broken(void **)
 {
-	(void)state;
 	for (uint64_t seed = 0; seed < SEEDS; seed++) {
 		json_t *doc = mutated(ALTERED_SIGNATURE, PROPOSAL(5, "p", 4), NULL, seed);
 		assert_string_not_equal(json_get_string(json_get(json_get(doc, "qc"), "sigs"), "n2", SIG_A), SIG_A);
@@ -120,9 +115,8 @@ static void the_inner_signature_is_broken(void **state)
 	assert_null(mutated(ALTERED_SIGNATURE, "{\"type\":\"fetch\",\"id\":\"" SIG_A "\"}", NULL, 1));
 }
 
-static void forged_parts_agree_and_keep_their_signatures(void **state)
+static void forged_parts_agree_and_keep_their_signatures(void **)
 {
-	(void)state;
 	for (uint64_t seed = 0; seed < SEEDS; seed++) {
 		json_t *doc = mutated(ALTERED_CONTENTS, BATCH, NULL, seed);
 		const json_t *a = json_array_get(json_get(doc, "all"), 0), *b = json_array_get(json_get(doc, "all"), 1);
@@ -134,9 +128,8 @@ static void forged_parts_agree_and_keep_their_signatures(void **state)
 	}
 }
 
-static void an_old_batch_moves_to_the_current_round(void **state)
+static void an_old_batch_moves_to_the_current_round(void **)
 {
-	(void)state;
 	json_t *doc = mutated(ALTERED_CONTENTS, VOTE(9, "x", "n1", SIG_A), BATCH, 1);
 	const json_t *part = json_array_get(json_get(doc, "all"), 1);
 	assert_int_equal(json_get_int(doc, "view", 0), 9);
@@ -146,9 +139,8 @@ static void an_old_batch_moves_to_the_current_round(void **state)
 	json_decref(doc);
 }
 
-static void a_replay_is_unchanged(void **state)
+static void a_replay_is_unchanged(void **)
 {
-	(void)state;
 	struct err e;
 	json_t *doc = mutated(ALTERED_REPLAY, VOTE(5, "x", "n1", SIG_A), VOTE(2, "y", "n3", SIG_B), 1);
 	json_t *old = json_read(SLICE(VOTE(2, "y", "n3", SIG_B)), &e);
@@ -158,9 +150,8 @@ static void a_replay_is_unchanged(void **state)
 	json_decref(old);
 }
 
-static void an_old_certificate_brings_its_parent(void **state)
+static void an_old_certificate_brings_its_parent(void **)
 {
-	(void)state;
 	json_t *doc = mutated(ALTERED_CERTIFICATE, PROPOSAL(9, "new", 8), PROPOSAL(3, "old", 2), 1);
 	assert_int_equal(json_get_int(doc, "view", 0), 9);
 	assert_int_equal(json_get_int(json_get(doc, "qc"), "view", 0), 2);
@@ -170,9 +161,8 @@ static void an_old_certificate_brings_its_parent(void **state)
 	json_decref(doc);
 }
 
-static void malformed_messages_are_left_alone(void **state)
+static void malformed_messages_are_left_alone(void **)
 {
-	(void)state;
 	for (int kind = ALTERED_NUMBER; kind < ALTERED_COUNT; kind++) {
 		assert_null(mutated((enum alteration)kind, "{\"view\":\"5\",\"value\":null,\"sig\":1,\"sigs\":[{}]}", NULL, 1));
 		assert_null(mutated((enum alteration)kind, "{\"view\":99999999999999999999}", NULL, 1));

@@ -153,10 +153,9 @@ static long column_of(struct run *r, const char *text)
 	return column;
 }
 
-static void test_a_message_moves_to_its_receiver(void **state)
+static void test_a_message_moves_to_its_receiver(void **)
 {
 	struct run *r = run_new(2);
-	(void)state;
 	struct event ping = send_to(r, 0, 1, "ping", "");
 	r->ms = 100;
 	uint64_t arrival = finish(r, ping, EVENT_RECV);
@@ -172,10 +171,9 @@ static void test_a_message_moves_to_its_receiver(void **state)
 	run_free(r);
 }
 
-static void test_partitions(void **state)
+static void test_partitions(void **)
 {
 	struct run *r = run_new(5);
-	(void)state;
 	uint64_t one_way = add(r, EVENT_FAULT, LANE_NONE, "cut n1,n3 > n2,n4,n5", 0);
 	add(r, EVENT_FAULT, LANE_NONE, "cut n2,n4,n5 > n1,n3", 0);
 	struct event ping = send_to(r, 0, 1, "ping", "");
@@ -191,10 +189,9 @@ static void test_partitions(void **state)
 	run_free(r);
 }
 
-static void test_what_a_firewall_drops(void **state)
+static void test_what_a_firewall_drops(void **)
 {
 	struct run *r = run_new(2);
-	(void)state;
 	r->on_docker = true;
 	add(r, EVENT_NOTE, 1, "nft -f -  table inet dlab {;chain in { policy accept;;};} ", NOTE_SHELL_COMMAND);
 	add(r, EVENT_FAULT, LANE_NONE, "cut n1 > n2", 0);
@@ -216,11 +213,10 @@ static void test_what_a_firewall_drops(void **state)
 	run_free(r);
 }
 
-static void test_timers(void **state)
+static void test_timers(void **)
 {
 	static const char *const many[] = { "a", "b", "c", "d", "e", "f", "g" };
 	struct run *r = run_new(2);
-	(void)state;
 	uint64_t set = add(r, EVENT_ARM, 0, "election", 300);
 	r->ms = 100;
 	uint64_t reset = add(r, EVENT_ARM, 0, "election", 250), cancelled = add(r, EVENT_ARM, 0, "election", -1);
@@ -304,11 +300,10 @@ static void check_messages_accounted_for(struct run *r, int w, int h)
 	grid_done(&g);
 }
 
-static void test_any_size(void **state)
+static void test_any_size(void **)
 {
 	static const int clusters[] = { 1, 2, 3, 4, 5, 7, 9, 12, 17, 25, 33, 64, NODES_MAX };
 	struct rng rng;
-	(void)state;
 	rng_seed(&rng, 8);
 	for (size_t i = 0; i < ARRAY_LEN(clusters); i++) {
 		int nodes = clusters[i];
@@ -348,7 +343,7 @@ static void choose(struct run *r, enum view view, const char *messages, const ch
 	r->dash.narration = (struct narration){ .title = "A demo", .say = "Text.", .labels = { messages, cells, timers } };
 }
 
-static void test_labels(void **state)
+static void test_labels(void **)
 {
 	static const struct { const char *list, *body, *label; } cases[] = {
 		{ "a, t", "{}", "default" }, { "t = {n} of {s}, t = no", "{\"n\":7,\"s\":\"\\u0041\"}", "7 of A" },
@@ -356,7 +351,6 @@ static void test_labels(void **state)
 		{ "t={v}={ok}", "{\"v\":[1,\"b\"],\"ok\":false}", "1,b=no" }, { "t = {v}", "{\"v\":", "nil" },
 		{ "t = {v", "[1]", "nil" }, { "tt, a = t", "{}", "" }, { "", "{}", "" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct buf b = BUF_EMPTY;
 		excerpt_print_label(&b, label_list_find(cases[i].list, SLICE("t"), "default"), slice_of(cases[i].body));
@@ -372,11 +366,10 @@ static void expect_order(struct run *r, const char *first, const char *second)
 		fail_msg("\"%s\" does not follow \"%s\":\n%s", second, first, r->screen.s);
 }
 
-static void test_chosen_messages_in_the_graph(void **state)
+static void test_chosen_messages_in_the_graph(void **)
 {
 	static const char *const absent[] = { "noise", "secret", "700ms", "In flight", "hidden" };
 	struct run *r = run_new(3);
-	(void)state;
 	add(r, EVENT_SHOW, 0, "{\"what\":\"account\",\"at\":\"a\",\"text\":9500}", 0);
 	add(r, EVENT_SHOW, 0, "{\"what\":\"other\",\"at\":\"b\",\"text\":\"secret\"}", 0);
 	add(r, EVENT_ARM, 1, "election", 300);
@@ -412,10 +405,9 @@ static bool is_faint(struct run *r, char letter)
 	return faint;
 }
 
-static void test_a_crashed_nodes_card_fades(void **state)
+static void test_a_crashed_nodes_card_fades(void **)
 {
 	struct run *r = run_new(2);
-	(void)state;
 	uint64_t shown = add(r, EVENT_SHOW, 0, "{\"what\":\"account\",\"at\":\"a\",\"text\":\"Z\"}", 0);
 	add(r, EVENT_KILL, 0, "", 0);
 	add(r, EVENT_EXIT, 0, "", 1009);
@@ -439,10 +431,9 @@ static bool has_faint_arrow(struct run *r)
 	return found;
 }
 
-static void test_old_arrows_fade(void **state)
+static void test_old_arrows_fade(void **)
 {
 	struct run *r = run_new(2);
-	(void)state;
 	struct event old = send_to(r, 0, 1, "say", "\"text\":\"old\"");
 	r->ms = 10;
 	finish(r, old, EVENT_RECV);
@@ -458,11 +449,10 @@ static void test_old_arrows_fade(void **state)
 	run_free(r);
 }
 
-static void test_sequence_diagram(void **state)
+static void test_sequence_diagram(void **)
 {
 	static const char shown[] = "{\"what\":\"room\",\"cells\":[{\"at\":0,\"text\":\"hi\"},{\"at\":1},7]}";
 	struct run *r = run_new(3);
-	(void)state;
 	struct event fast = send_to(r, 0, 1, "say", "\"text\":\"ask\""), slow = send_to(r, 0, 2, "say", "\"text\":\"ask\"");
 	send_to(r, 0, 1, "noise", "");
 	r->ms = 10;
@@ -524,11 +514,10 @@ static void check_diagram_stays_inside(struct run *r, int w, int h, bool ascii)
 	grid_done(&g);
 }
 
-static void test_chosen_messages_at_any_size(void **state)
+static void test_chosen_messages_at_any_size(void **)
 {
 	static const int clusters[] = { 1, 2, 3, 4, 7, 12, 33 };
 	struct rng rng;
-	(void)state;
 	rng_seed(&rng, 9);
 	for (size_t i = 0; i < ARRAY_LEN(clusters); i++) {
 		struct run *r = run_new(clusters[i]);
@@ -558,14 +547,13 @@ static int count_in_flight(const struct cluster_traffic *t)
 	return n;
 }
 
-static void test_jumps_agree_with_the_trace(void **state)
+static void test_jumps_agree_with_the_trace(void **)
 {
 	enum { NODES = 4, EVENTS = 9000, OPEN_MAX = 50 };
 	static int in_flight[EVENTS + 1], sent_by_first[EVENTS + 1];
 	struct event open[OPEN_MAX];
 	struct run *r = run_new(NODES);
 	struct rng rng;
-	(void)state;
 	rng_seed(&rng, 4);
 	for (int seq = NODES + 1, n = 0; seq <= EVENTS; seq++, r->ms += seq % 8 == 0) {
 		int src = (int)rng_below(&rng, NODES), i = (int)rng_below(&rng, OPEN_MAX);
@@ -609,9 +597,8 @@ static bool is_equivocation(const char *to_n2, const char *to_n3, const char *di
 	return marked;
 }
 
-static void test_equivocation(void **state)
+static void test_equivocation(void **)
 {
-	(void)state;
 	assert_false(is_equivocation("1", "1", "aaaaaa"));
 	assert_false(is_equivocation("12", "12", "aaaaaa")); /* null requests after a view change */
 	assert_false(is_equivocation("1", "2", "bbbbbb"));
@@ -619,21 +606,19 @@ static void test_equivocation(void **state)
 	assert_true(is_equivocation("1", "1", "aaaaab"));
 }
 
-static void test_hotstuff_has_no_primary(void **state)
+static void test_hotstuff_has_no_primary(void **)
 {
 	struct run *r = run_new(4);
-	(void)state;
 	send_to(r, 2, 1, "new_view", "\"view\":10,\"qc\":{}");
 	open_run(r);
 	expect(r, false, "primary");
 	run_free(r);
 }
 
-static void test_lookup(void **state)
+static void test_lookup(void **)
 {
 	static const char *const ids[] = { "\"id\":0", "\"id\":12", "\"id\":14" };
 	struct run *r = run_new(3);
-	(void)state;
 	for (int n = 0; n < 3; n++)
 		request(r, n, "join", ids[n]);
 	request(r, 0, "lookup", "\"target\":15");
@@ -651,10 +636,9 @@ static void test_lookup(void **state)
 	run_free(r);
 }
 
-static void test_ring(void **state)
+static void test_ring(void **)
 {
 	struct run *r = run_new(2);
-	(void)state;
 	add(r, EVENT_SHOW, 0, "{\"what\":\"ring\","
 		"\"cells\":[{\"at\":\"n1/0\",\"text\":90},{\"at\":\"fig\",\"text\":300}]}", 0);
 	add(r, EVENT_SHOW, 1, "{\"what\":\"ring\","
@@ -671,10 +655,9 @@ static void test_ring(void **state)
 
 /* --- nodes that report no data --- */
 
-static void test_default_picture(void **state)
+static void test_default_picture(void **)
 {
 	struct run *r = run_new(2);
-	(void)state;
 	request(r, 0, "transfer", "\"amount\":10704");
 	finish(r, send_to(r, 0, 1, "prepare", "\"txn\":7"), EVENT_RECV);
 	finish(r, send_to(r, 0, 1, "commit", "\"txn\":7"), EVENT_DROP);
@@ -700,10 +683,9 @@ static void test_default_picture(void **state)
 	run_free(r);
 }
 
-static void test_a_delay_is_drawn(void **state)
+static void test_a_delay_is_drawn(void **)
 {
 	struct run *r = run_new(3);
-	(void)state;
 	add(r, EVENT_SHOW, 0, "{\"what\":\"log\",\"at\":1,\"text\":\"apple\"}", 0);
 	finish(r, send_to(r, 0, 1, "ping", "\"n\":1"), EVENT_RECV);
 	add(r, EVENT_FAULT, LANE_NONE, "latency n1 > n2 mean 300ms constant", FAULT_LATENCY);
@@ -717,10 +699,9 @@ static void test_a_delay_is_drawn(void **state)
 }
 
 /* Term 7 prefers the colour of term 1. */
-static void test_neighbouring_values_differ_in_colour(void **state)
+static void test_neighbouring_values_differ_in_colour(void **)
 {
 	struct palette p = { 0 };
-	(void)state;
 	palette_add(&p, 1, 1, 0);
 	palette_add(&p, 7, 7, 1);
 	palette_add(&p, 13, 13, 3);
@@ -728,10 +709,9 @@ static void test_neighbouring_values_differ_in_colour(void **state)
 	assert_int_equal(palette_look(&p, 13, 13), look_tone(13));
 }
 
-static void test_rows_are_grouped_by_side(void **state)
+static void test_rows_are_grouped_by_side(void **)
 {
 	struct run *r = run_new(3);
-	(void)state;
 	add(r, EVENT_SHOW, 0, "{\"what\":\"log\",\"at\":1,\"text\":\"apple\"}", 0);
 	add(r, EVENT_FAULT, LANE_NONE, "cut n1,n3 | n2", FAULT_CUT);
 	open_run(r);
@@ -740,10 +720,9 @@ static void test_rows_are_grouped_by_side(void **state)
 	run_free(r);
 }
 
-static void test_plot_has_no_success_for_an_error(void **state)
+static void test_plot_has_no_success_for_an_error(void **)
 {
 	struct run *r = run_new(1);
-	(void)state;
 	request(r, 0, "write", "\"value\":1,\"msg_id\":1");
 	message(r, EVENT_REPLY, 0, lane_client(&r->lanes, 1), "error", "\"code\":11", 1);
 	open_run(r);
@@ -756,13 +735,12 @@ static void test_plot_has_no_success_for_an_error(void **state)
 
 /* --- animations --- */
 
-static void test_animation(void **state)
+static void test_animation(void **)
 {
 	static const char *const words[] = { "<b>", "two", "<b>", "two" };
 	struct animation *a = animation_new();
 	struct buf svg = BUF_EMPTY;
 	struct grid g;
-	(void)state;
 	grid_init(&g, 10, 1, false);
 	for (size_t i = 0; i < ARRAY_LEN(words); i++) {
 		grid_str(&g, 0, 0, -1, LOOK_PLAIN, words[i]);

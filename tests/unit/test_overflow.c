@@ -546,15 +546,13 @@ static void check_all_views(int nodes, int first_w)
 	close_run(d);
 }
 
-static void test_small_cluster(void **state)
+static void test_small_cluster(void **)
 {
-	(void)state;
 	check_all_views(5, MIN_W);
 }
 
-static void test_large_cluster(void **state)
+static void test_large_cluster(void **)
 {
-	(void)state;
 	check_all_views(25, MIN_W + 1);
 }
 
@@ -576,9 +574,8 @@ static unsigned scroll_through(struct dash *d, struct grid *g, int key)
 }
 
 /* With 5 nodes the board has a row for each, and with 25 it is turned. */
-static void test_hidden_columns_are_reachable(void **state)
+static void test_hidden_columns_are_reachable(void **)
 {
-	(void)state;
 	for (int nodes = 5; nodes <= 25; nodes += 20) {
 		struct dash *d = open_run(nodes, DATA_KEYS);
 		struct grid g;
@@ -603,9 +600,8 @@ static void check_picture(int nodes, enum data data, enum view view)
 	close_run(d);
 }
 
-static void test_other_pictures(void **state)
+static void test_other_pictures(void **)
 {
-	(void)state;
 	check_picture(5, DATA_NONE, VIEW_CLUSTER);
 	check_picture(25, DATA_NONE, VIEW_CLUSTER);
 	check_picture(5, DATA_RING, VIEW_CLUSTER);
@@ -620,11 +616,10 @@ static void assert_whole_numbers(const struct grid *g)
 			"part of a number", t.text);
 }
 
-static void test_numbers_stay_whole(void **state)
+static void test_numbers_stay_whole(void **)
 {
 	static const char text[] = "balance=10704 rate 3.25 10704";
 	struct grid g;
-	(void)state;
 	grid_init(&g, 40, 6, false);
 	for (int columns = 1; columns < (int)sizeof text + 2; columns++) {
 		struct buf b = BUF_EMPTY;

@@ -33,9 +33,8 @@ static struct packet_message message_of(struct packet_recorder *r, int src, enum
 	return m;
 }
 
-static void test_labels(void **state)
+static void test_labels(void **)
 {
-	(void)state;
 	const struct { struct slice payload; const char *label, *type; } cases[] = {
 		{ SLICE("POST /replicate HTTP/1.1" HEADERS), "POST /replicate", "POST" },
 		{ SLICE("HTTP/1.0 200 OK" HEADERS "\0\1\2"), "200 OK (3 bytes)", "200 OK" },
@@ -69,9 +68,8 @@ static void test_labels(void **state)
 	}
 }
 
-static void test_an_exchange_has_two_messages(void **state)
+static void test_an_exchange_has_two_messages(void **)
 {
-	(void)state;
 	const struct { int src; enum packet_kind kind; const char *payload; int ms; const char *shown; } packets[] = {
 		{ 0, PACKET_SYN, "", 0, NULL },
 		{ 1, PACKET_RST, "", 1, "refuse connection on port 8000" },
@@ -105,9 +103,8 @@ static void test_an_exchange_has_two_messages(void **state)
 	}
 }
 
-static void test_lost_retransmissions_do_not_flood_the_view(void **state)
+static void test_lost_retransmissions_do_not_flood_the_view(void **)
 {
-	(void)state;
 	const struct { int src, ms; bool is_shown; } packets[] = {
 		{ 0, 200, true }, { 0, 300, false }, { 1, 300, true }, { 0, 1100, false }, { 0, 1300, true },
 	};
@@ -125,9 +122,8 @@ static void test_lost_retransmissions_do_not_flood_the_view(void **state)
 	buf_done(&body);
 }
 
-static void test_a_merged_retransmission_keeps_its_message(void **state)
+static void test_a_merged_retransmission_keeps_its_message(void **)
 {
-	(void)state;
 	const char *request = "PUT /x HTTP/1.1\r\nContent-Length: 1\r\n\r\n7";
 	size_t head = strlen(request) - 1;
 	const struct { size_t at, n; int again; } packets[] = { { 0, head, 0 }, { head, 1, 0 }, { 0, head + 1, 1 } };
@@ -147,9 +143,8 @@ static void test_a_merged_retransmission_keeps_its_message(void **state)
 	buf_done(&body);
 }
 
-static void test_records_of_old_runs(void **state)
+static void test_records_of_old_runs(void **)
 {
-	(void)state;
 	static const char *const cases[][2] = {
 		{ "PUT /x HTTP/1.1.\\nHost: n2.\\n.\\n...", "PUT /x" }, { "+PONG.\\n", "+PONG" }, { "a..b", "9 bytes" },
 	};
@@ -182,9 +177,8 @@ static char *heading_of(const char *names, int nodes, int width)
 	return b.s;
 }
 
-static void test_no_two_columns_have_the_same_heading(void **state)
+static void test_no_two_columns_have_the_same_heading(void **)
 {
-	(void)state;
 	static const char *const names[] = {
 		"inventory_service,inventory-database,order_service,order-database,payment_service,payment-database,rabbitmq",
 		"shop-east-db-1,shop-west-db-1,a,b,c,d,e",
@@ -205,9 +199,8 @@ static void test_no_two_columns_have_the_same_heading(void **state)
 		}
 }
 
-static void test_log_rows_lose_only_their_timestamp(void **state)
+static void test_log_rows_lose_only_their_timestamp(void **)
 {
-	(void)state;
 	static const char *const cases[][2] = {
 		{ "2026/01/02 15:04:05.123456 elected", "elected" },
 		{ "[15:04:05] elected", "elected" },
@@ -224,9 +217,8 @@ static void test_log_rows_lose_only_their_timestamp(void **state)
 	buf_done(&row);
 }
 
-static void test_other_bodies_are_no_packets(void **state)
+static void test_other_bodies_are_no_packets(void **)
 {
-	(void)state;
 	static const char *const bodies[] = {
 		"", "[", "7", "{\"type\":\"data\"}", "{\"type\":\"vote\",\"from\":1,\"to\":2}",
 	};
@@ -247,10 +239,8 @@ struct fixture {
 	struct buf seen;
 };
 
-static uint16_t no_type(void *ctx, struct slice type)
+static uint16_t no_type(void *, struct slice)
 {
-	(void)ctx;
-	(void)type;
 	return 0;
 }
 

@@ -77,9 +77,8 @@ static void check_story(const struct story *story)
 	teller_free(w);
 }
 
-static void stories_break_their_rules(void **state)
+static void stories_break_their_rules(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(stories); i++)
 		check_story(&stories[i]);
 }

@@ -140,9 +140,8 @@ static void play(struct model *m)
 	add_slow(m, "slow * off");
 }
 
-static int keep_line(void *ctx, const char *line, struct err *e)
+static int keep_line(void *, const char *line, struct err *)
 {
-	(void)ctx, (void)e;
 	snprintf(sent, sizeof sent, "%s", line);
 	return 0;
 }
@@ -217,9 +216,8 @@ static struct performance measure(void)
 
 /* --- the tests --- */
 
-static void test_figures_agree_with_the_model(void **state)
+static void test_figures_agree_with_the_model(void **)
 {
-	(void)state;
 	open_run((struct model){ .nodes = 3, .clients = 8 });
 	struct performance p = measure();
 	assert_int_equal(p.successes, 1000 / STEP_MS);
@@ -236,9 +234,8 @@ static void test_figures_agree_with_the_model(void **state)
 	close_run();
 }
 
-static void test_a_queue_that_no_client_waits_for_is_no_bottleneck(void **state)
+static void test_a_queue_that_no_client_waits_for_is_no_bottleneck(void **)
 {
-	(void)state;
 	open_run((struct model){ .nodes = 3, .clients = 8, .has_limping_node = true });
 	struct performance p = measure();
 	assert_true(p.node[1].queue > p.node[0].queue);
@@ -255,9 +252,8 @@ static enum node_strain strain_of_long_queue(const struct client_wait *waits, si
 	return node.strain;
 }
 
-static void test_timeouts_count_for_the_time_that_they_take(void **state)
+static void test_timeouts_count_for_the_time_that_they_take(void **)
 {
-	(void)state;
 	struct client_wait waits[] = { client_wait_of(0, 900 * NS_PER_MS, WAIT_SUCCESS, 0),
 		client_wait_of(-990 * NS_PER_MS, 10 * NS_PER_MS, WAIT_TIMEOUT, 0),
 		client_wait_of(0, NS_PER_S, WAIT_TIMEOUT, 0) };
@@ -266,18 +262,16 @@ static void test_timeouts_count_for_the_time_that_they_take(void **state)
 	assert_int_equal(strain_of_long_queue(waits, 0), STRAIN_BOTTLENECK);
 }
 
-static void test_idle_nodes_and_tiny_activities_are_not_listed(void **state)
+static void test_idle_nodes_and_tiny_activities_are_not_listed(void **)
 {
-	(void)state;
 	assert_true(bottleneck_activity_matters(1, 0.01));
 	assert_false(bottleneck_activity_matters(1, 0.004));
 	assert_false(bottleneck_activity_matters(0.11, 0.05));
 }
 
-static void test_going_back_shows_the_same_screens(void **state)
+static void test_going_back_shows_the_same_screens(void **)
 {
 	enum { PLACES = 40, STRIDE = 151 };
-	(void)state;
 	struct buf forward[PLACES] = { BUF_EMPTY }, backward = BUF_EMPTY;
 	open_run((struct model){ .nodes = 3, .clients = 8, .has_limping_node = true });
 	for (int i = 0; i < PLACES; i++) {
@@ -294,9 +288,8 @@ static void test_going_back_shows_the_same_screens(void **state)
 	close_run();
 }
 
-static void test_nothing_is_shown_unless_a_node_is_slow(void **state)
+static void test_nothing_is_shown_unless_a_node_is_slow(void **)
 {
-	(void)state;
 	open_run((struct model){ .nodes = 3, .clients = 8 });
 	for (const char *view = "128"; *view; view++) {
 		action_key(&dash, *view);
@@ -310,12 +303,11 @@ static void test_nothing_is_shown_unless_a_node_is_slow(void **state)
 	close_run();
 }
 
-static void test_every_size_names_the_bottleneck(void **state)
+static void test_every_size_names_the_bottleneck(void **)
 {
 	static const int clusters[] = { 1, 2, 5, 16, 17, 40, NODES_MAX };
 	static const int windows[][2] = { { MIN_W, MIN_H }, { 80, 24 }, { 100, 30 }, { 200, 60 } };
 	static const char *const keys[] = { "1", "v", "2", "8" };
-	(void)state;
 	for (size_t c = 0; c < ARRAY_LEN(clusters); c++) {
 		open_run((struct model){ .nodes = clusters[c], .clients = LOAD_CLIENTS_MAX });
 		for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
@@ -329,13 +321,12 @@ static void test_every_size_names_the_bottleneck(void **state)
 	}
 }
 
-static void test_keys_change_the_number_of_clients(void **state)
+static void test_keys_change_the_number_of_clients(void **)
 {
 	static const struct {
 		int clients;
 		const char *more, *fewer;
 	} cases[] = { { 1, "load 2", "load off" }, { 48, "load 64", "load 24" }, { LOAD_CLIENTS_MAX, "", "load 32" } };
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		open_run((struct model){ .nodes = 1, .clients = cases[i].clients });
 		dash.verbs.send = keep_line;
@@ -350,7 +341,7 @@ static void test_keys_change_the_number_of_clients(void **state)
 	}
 }
 
-static void test_golden(void **state)
+static void test_golden(void **)
 {
 	static const struct {
 		const char *name, *keys;
@@ -364,7 +355,6 @@ static void test_golden(void **state)
 		{ "performance-above-picture", "1v", 16, 80, 24, true, false },
 		{ "performance-flow", "2", 3, 80, 24, true, false },
 	};
-	(void)state;
 	bool all_match = true;
 	for (size_t i = 0; i < ARRAY_LEN(screens); i++) {
 		struct buf screen = BUF_EMPTY;

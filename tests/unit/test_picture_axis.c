@@ -19,9 +19,8 @@ static struct {
 	int shown;
 } t;
 
-static int reset(void **state)
+static int reset(void **)
 {
-	(void)state;
 	drawing_done(&t.drawing);
 	buf_done(&t.screen);
 	memset(&t, 0, sizeof t);
@@ -89,9 +88,8 @@ static const char *ticks(double low, double high, int columns)
 	return buf_cstr(&t.screen);
 }
 
-static void test_ticks_are_round(void **state)
+static void test_ticks_are_round(void **)
 {
-	(void)state;
 	assert_string_equal(ticks(0, 30, 60), "0 5 10 15 20 25 30");
 	assert_string_equal(ticks(0, 30, 30), "0 10 20 30");
 	assert_string_equal(ticks(137, 1013, 60), "200 400 600 800 1000");
@@ -102,11 +100,10 @@ static void test_ticks_are_round(void **state)
 	assert_string_equal(ticks(1767225600000, 1767225600100, 60), "1767225600000 1767225600050 1767225600100");
 }
 
-static void test_any_range_has_a_scale(void **state)
+static void test_any_range_has_a_scale(void **)
 {
 	static const double values[] = { -1e308, -1e15, -3, -1e-300, 0, 1e-9, 0.3, 1, 1e12, 1e12 + 0.001, 1e15, 1e308 };
 	char label[AXIS_TICK_TEXT];
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(values) * ARRAY_LEN(values); i++)
 		for (int columns = 0; columns < 1000; columns = 3 * columns + 1) {
 			double low = values[i / ARRAY_LEN(values)], high = values[i % ARRAY_LEN(values)];
@@ -128,9 +125,8 @@ static void show_leases(void)
 	show("'from':500,'label':'expiry'");
 }
 
-static void test_golden_screen(void **state)
+static void test_golden_screen(void **)
 {
-	(void)state;
 	show_leases();
 	assert_string_equal(draw(58, 13, true),
 		"                                expiry\n"
@@ -148,10 +144,9 @@ static void test_golden_screen(void **state)
 		"ms      0         200       400        600        800\n");
 }
 
-static void test_bars_grow_with_the_screen(void **state)
+static void test_bars_grow_with_the_screen(void **)
 {
 	static const int heights[][2] = { { 6, 1 }, { 8, 1 }, { 10, 2 }, { 12, 3 }, { 17, 5 }, { 90, 7 } };
-	(void)state;
 	show_leases();
 	for (size_t i = 0; i < ARRAY_LEN(heights); i++) {
 		draw(78, heights[i][0], false);
@@ -162,9 +157,8 @@ static void test_bars_grow_with_the_screen(void **state)
 	assert_int_equal(picture_axis_lines(&v, 78), 8);
 }
 
-static void test_overlapping_items_are_stacked(void **state)
+static void test_overlapping_items_are_stacked(void **)
 {
-	(void)state;
 	show("'row':'a','from':0,'to':10");
 	show("'row':'a','from':20,'to':10");
 	show("'row':'a','from':5,'to':15");
@@ -178,10 +172,9 @@ static void test_overlapping_items_are_stacked(void **state)
 	assert_shows("first");
 }
 
-static void test_close_labels_stay_whole(void **state)
+static void test_close_labels_stay_whole(void **)
 {
 	char label[24];
-	(void)state;
 	show("'min':0,'max':100,'empty':true");
 	for (int i = 0; i < 3; i++) {
 		show("'from':%d,'label':'label %d'", 50 + i, i);
@@ -197,9 +190,8 @@ static void test_close_labels_stay_whole(void **state)
 	}
 }
 
-static void test_the_axis_follows_the_run(void **state)
+static void test_the_axis_follows_the_run(void **)
 {
-	(void)state;
 	show("'row':'a','from':0,'to':50,'label':'old'");
 	show("'row':'a','from':100,'open':true,'now':true,'last':1000,'label':'lease'");
 	t.now_ms = 300;
@@ -217,9 +209,8 @@ static void test_the_axis_follows_the_run(void **state)
 	assert_shows("x lease");
 }
 
-static void test_relative_values(void **state)
+static void test_relative_values(void **)
 {
-	(void)state;
 	t.now_ms = 5000;
 	show("'row':'n2','from':4980,'to':5030,'relative':true");
 	t.now_ms = 6000;
@@ -227,9 +218,8 @@ static void test_relative_values(void **state)
 	assert_true(t.layout.scale.low == -20 && t.layout.scale.high == 30);
 }
 
-static void test_hidden_items_are_counted(void **state)
+static void test_hidden_items_are_counted(void **)
 {
-	(void)state;
 	for (int i = 0; i < DRAWING_ITEMS; i++)
 		show("'row':'r%d','from':0,'to':9", i);
 	draw(58, 13, true);
@@ -245,7 +235,7 @@ static void test_hidden_items_are_counted(void **state)
 }
 
 /* Every prefix of the list is drawn, so each item is once the extreme of its picture. */
-static void test_malformed_items_at_any_size(void **state)
+static void test_malformed_items_at_any_size(void **)
 {
 	static const char *const items[] = {
 		"'label':'no position'", "'row':7,'from':'soon','to':[1]", "'from':3,'to':3,'last':-1", "'from':3,'label':''",
@@ -256,7 +246,6 @@ static void test_malformed_items_at_any_size(void **state)
 		"'now':true,'from':9,'open':true,'mark':'faint'", "'row':'a','from':-1e308,'to':1e308", "'last':1e-300",
 	};
 	static const int widths[] = { 1, 15, 16, 17, 58, 79, 300 }, heights[] = { 1, 3, 4, 5, 8, 14, 60 };
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(items); i++) {
 		show("%s", items[i]);
 		for (size_t j = 0; j < ARRAY_LEN(widths) * ARRAY_LEN(heights); j++)

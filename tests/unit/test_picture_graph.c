@@ -17,9 +17,8 @@ static struct {
 	uint32_t now_ms;
 } t;
 
-static int reset(void **state)
+static int reset(void **)
 {
-	(void)state;
 	drawing_done(&t.drawing);
 	buf_done(&t.screen);
 	if (t.graph)
@@ -137,9 +136,8 @@ static void show_proxy(void)
 	show("c 'mark':'faint'");
 }
 
-static void test_golden_layers(void **state)
+static void test_golden_layers(void **)
 {
-	(void)state;
 	show_proxy();
 	assert_string_equal(draw(40, 6, true),
 		"     in                         hosts\n"
@@ -154,9 +152,8 @@ static void test_golden_layers(void **state)
 	assert_shows("└─────────────▶", true);
 }
 
-static void test_golden_panels(void **state)
+static void test_golden_panels(void **)
 {
-	(void)state;
 	for (int i = 1; i <= 4; i++) {
 		show("r%d 'panel':'ring','layout':'ring','to':'r%d'", i, i % 4 + 1);
 		show("t%d 'panel':'tree','layout':'tree','from':'t%d'", i, i / 2);
@@ -172,9 +169,8 @@ static void test_golden_panels(void **state)
 		"           [r3]          |  [ t4 ]\n");
 }
 
-static void test_vertices_grow_with_the_screen(void **state)
+static void test_vertices_grow_with_the_screen(void **)
 {
-	(void)state;
 	show_proxy();
 	draw(58, 8, false);
 	struct rect small = vertex("proxy")->box;
@@ -182,9 +178,8 @@ static void test_vertices_grow_with_the_screen(void **state)
 	assert_true(vertex("proxy")->box.h >= 5 && small.h < 3 && vertex("proxy")->box.w >= small.w);
 }
 
-static void test_a_chain_keeps_its_first_branch_straight(void **state)
+static void test_a_chain_keeps_its_first_branch_straight(void **)
 {
-	(void)state;
 	show("z 'layout':'chain'");
 	show("y 'to':'z'");
 	show("fork 'to':'z'");
@@ -196,18 +191,16 @@ static void test_a_chain_keeps_its_first_branch_straight(void **state)
 	assert_shows("]<-", true);
 }
 
-static void test_a_shortcut_does_not_move_the_root(void **state)
+static void test_a_shortcut_does_not_move_the_root(void **)
 {
-	(void)state;
 	for (int i = 1; i <= 7; i++)
 		show("n%d 'layout':'tree','from':['n%d','%s']", i, i / 2, i == 4 ? "n1" : "");
 	draw(78, 14, true);
 	assert_true(vertex("n1")->row == 1.5 && vertex("n2")->row == 0.5 && vertex("n4")->layer == 2);
 }
 
-static void test_cycles_and_loops(void **state)
+static void test_cycles_and_loops(void **)
 {
-	(void)state;
 	show("a 'to':'b'");
 	show("b 'to':['c','a']");
 	show("c 'to':'a'");
@@ -219,9 +212,8 @@ static void test_cycles_and_loops(void **state)
 	assert_shows("~ 1 more line\n", true);
 }
 
-static void test_repeated_edges_become_one(void **state)
+static void test_repeated_edges_become_one(void **)
 {
-	(void)state;
 	show("1 'links':[2,3],'to':{'at':4,'mark':'faint'}");
 	show("2 'links':1,'to':1");
 	show("3 'links':{'at':'1','label':'peer'}");
@@ -244,9 +236,8 @@ static bool share_a_line(const struct graph_edge *a, const struct graph_edge *b)
 	return false;
 }
 
-static void test_shared_lines_suggest_no_other_edge(void **state)
+static void test_shared_lines_suggest_no_other_edge(void **)
 {
-	(void)state;
 	show("a 'to':'y'");
 	show("b 'to':'x'");
 	show("x 'row':0");
@@ -261,9 +252,8 @@ static void test_shared_lines_suggest_no_other_edge(void **state)
 	assert_true(share_a_line(&t.graph->edge[0], &t.graph->edge[2]));
 }
 
-static void test_a_long_chain_shows_its_newest_or_its_focus(void **state)
+static void test_a_long_chain_shows_its_newest_or_its_focus(void **)
 {
-	(void)state;
 	for (int i = 0; i < 100; i++)
 		show("b%d 'layout':'chain','to':'b%d'", i, i - 1);
 	draw(58, 10, true);

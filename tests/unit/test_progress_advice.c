@@ -84,12 +84,11 @@ static void expect_section(const char *title, bool is_last, const char *rule, bo
 	}
 }
 
-static void hints_come_in_order(void **state)
+static void hints_come_in_order(void **)
 {
 	static const char *const rules[] = { NULL, "a node answers init", "Durability: x", "Unheard of: x" };
 	static const char *const keys[] = { "other", STORE_VARIANT, STORE_PHASE, STORE_PHASES };
 	static const char *const advice[] = { "{}", slip, causes };
-	(void)state;
 	for (uint64_t seed = 1; seed <= seeds(40); seed++) {
 		begin_case(seed);
 		new_workspace();
@@ -111,11 +110,10 @@ static void hints_come_in_order(void **state)
 	}
 }
 
-static void a_newer_memory_is_left_alone(void **state)
+static void a_newer_memory_is_left_alone(void **)
 {
 	const struct lab *lab = catalogue_lab("echo");
 	struct buf b = BUF_EMPTY;
-	(void)state;
 	new_workspace();
 	assert_int_equal(hint_reveal(&w, lab, NULL, &b, NO_ERROR), -1);
 	put_file(".dlab/hints.json", "{\"_format\": 2}");
@@ -141,10 +139,9 @@ static bool is_called_later(const char *part, const char *program)
 	return is_later;
 }
 
-static void a_part_is_ahead_until_its_first_test_is_next(void **state)
+static void a_part_is_ahead_until_its_first_test_is_next(void **)
 {
 	const struct lab *lab = catalogue_lab("raft");
-	(void)state;
 	new_workspace();
 	char **argv = command_resolve((char *[]){ FORMAT("/bin/true"), NULL }, w.root, NO_ERROR);
 	for (const struct test *next = lab->tests;; next++) {
@@ -188,10 +185,9 @@ static const char *parse_calendar(const char *text)
 	return plain;
 }
 
-static void a_calendar_reads_back(void **state)
+static void a_calendar_reads_back(void **)
 {
 	static const char *const pieces[] = { "n", "word ", ",", ";", "\\", "\n", "\xc3\xa4", "\xf0\x9f\x99\x82" };
-	(void)state;
 	for (uint64_t seed = 1; seed <= seeds(50); seed++) {
 		struct buf b = BUF_EMPTY;
 		const char *text = "";

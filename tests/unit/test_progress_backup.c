@@ -8,23 +8,20 @@
 
 static bool fsync_fails;
 
-int fsync(int fd)
+int fsync(int)
 {
-	(void)fd;
 	errno = EIO;
 	return fsync_fails ? -1 : 0;
 }
 
 /* SQLite's own syncs succeed without doing anything, as if it were a release that omits them. */
-int fdatasync(int fd)
+int fdatasync(int)
 {
-	(void)fd;
 	return 0;
 }
 
-static void test_an_unsynced_copy_is_no_backup(void **state)
+static void test_an_unsynced_copy_is_no_backup(void **)
 {
-	(void)state;
 	const char *path = FORMAT("%s/progress.db", model_folder), *backup = FORMAT("%s.backup", path);
 	sqlite3 *db;
 	assert_int_equal(sqlite3_open(path, &db), SQLITE_OK);

@@ -19,16 +19,14 @@ extern const struct command cmd_reset, cmd_clean;
 
 static struct { bool exists, fails, is_open, was_dry; int leftovers; } engine;
 
-struct docker *docker_open(struct err *e)
+struct docker *docker_open(struct err *)
 {
-	(void)e;
 	engine.is_open = engine.exists;
 	return engine.exists ? (struct docker *)(void *)&engine : NULL;
 }
 
-void docker_close(struct docker *d)
+void docker_close(struct docker *)
 {
-	(void)d;
 	engine.is_open = false;
 }
 
@@ -161,10 +159,9 @@ static void reset_once(const char *starter, bool is_custom, bool has_progress)
 		assert_points_kept(from);
 }
 
-static void reset_loses_nothing(void **state)
+static void reset_loses_nothing(void **)
 {
 	int status;
-	(void)state;
 	for (uint64_t seed = 1; seed <= seeds(4); seed++) {
 		begin_case(seed);
 		new_workspace(seed % 2 ? "echo/echo.py" : "echo/own.py");
@@ -177,7 +174,7 @@ static void reset_loses_nothing(void **state)
 	}
 }
 
-static void refusals_change_nothing(void **state)
+static void refusals_change_nothing(void **)
 {
 	static const struct { const struct command *command; const char *line, *manifest, *home, *says; } rows[] = {
 		{ &cmd_reset, "reset", .says = "expected a lab" },
@@ -196,7 +193,6 @@ static void refusals_change_nothing(void **state)
 		{ &cmd_clean, "clean --all", "{", .says = "dlab.json" },
 	};
 	int status;
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		new_workspace("echo/echo.py");
 		put_file("echo/echo.py", "my code");
@@ -338,9 +334,8 @@ static void clean_once(size_t rarity)
 	assert_true(!engine.is_open && (!engine.exists || engine.was_dry == dry));
 }
 
-static void clean_removes_only_what_runs_leave(void **state)
+static void clean_removes_only_what_runs_leave(void **)
 {
-	(void)state;
 	for (uint64_t seed = 1; seed <= seeds(24); seed++) {
 		begin_case(seed);
 		new_workspace("echo/echo.py");

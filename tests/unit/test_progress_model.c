@@ -382,11 +382,10 @@ static void damage(const char *path)
 }
 
 /* Nothing is thrown away: a damaged file, and the copy of a deleted one, get another name. */
-static int reopen(int lab)
+static int reopen(int)
 {
 	enum { INTACT, DAMAGED, COPY_DELETED, DELETED, BOTH_DAMAGED, ONLY_FILE_DAMAGED };
 	int what = pick(one_in(4) ? 6 : 3);
-	(void)lab;
 	progress_close(p);
 	if (what == DAMAGED || what >= BOTH_DAMAGED)
 		damage(FILE_NAME);
@@ -446,12 +445,11 @@ static void end(void)
 	workspace_close(&w);
 }
 
-static void random_sequences(void **state)
+static void random_sequences(void **)
 {
 	static int (*const steps[])(int lab) = { record_some, record_some, record_some, pass_most, pass_most, pass_most,
 		reset, follow, choose, reopen };
 	int descriptors = open_descriptors();
-	(void)state;
 	for (uint64_t seed = 1; seed <= seeds(4); seed++) {
 		begin(seed);
 		for (int i = 0; i < 45; i++) {
@@ -477,9 +475,8 @@ static void random_sequences(void **state)
 
 static int statements_left = -1; /* until one fails */
 
-static int authorize(void *ctx, int action, const char *a, const char *b, const char *database, const char *trigger)
+static int authorize(void *, int action, const char *a, const char *, const char *, const char *)
 {
-	(void)ctx, (void)b, (void)database, (void)trigger;
 	bool counts = action == SQLITE_TRANSACTION || action == SQLITE_SELECT || action == SQLITE_PRAGMA ||
 		action == SQLITE_INSERT || action == SQLITE_DELETE || action == SQLITE_CREATE_TABLE;
 	return counts && !(a && strncmp(a, "sqlite_", 7) == 0) && statements_left-- == 0 ? SQLITE_DENY : SQLITE_OK;
@@ -499,17 +496,15 @@ static int open_again(int lab)
 	return 0;
 }
 
-static int read_all(int lab)
+static int read_all(int)
 {
-	(void)lab;
 	return compare_points() ? 0 : -1;
 }
 
 /* Each statement fails in turn. A step then reports an error and changes nothing, or else has its whole effect. */
-static void an_error_changes_nothing(void **state)
+static void an_error_changes_nothing(void **)
 {
 	static int (*const steps[])(int lab) = { record_some, record_some, reset, record_some, open_again, read_all };
-	(void)state;
 	sqlite3_auto_extension((void (*)(void))watch_connection);
 	begin(1);
 	for (size_t i = 0; i < ARRAY_LEN(steps); i++)

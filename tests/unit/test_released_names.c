@@ -14,9 +14,8 @@ static const char *json_name(const json_t *report, size_t i)
 	return json_string_value(json_object_get(json_array_get(json_object_get(report, "measures"), i), "what"));
 }
 
-static void measurements_keep_their_json_names(void **state)
+static void measurements_keep_their_json_names(void **)
 {
-	(void)state;
 	struct result written = { .measures = { { .what = "time to catch up" }, { .what = "stale reads" } },
 		.measures_n = 2 };
 	json_t *report = result_to_json(&written);
@@ -31,9 +30,8 @@ static void measurements_keep_their_json_names(void **state)
 	json_decref(report);
 }
 
-static void reasons_keep_their_json_names(void **state)
+static void reasons_keep_their_json_names(void **)
 {
-	(void)state;
 	assert_string_equal(drop_name(DROP_WITHHELD), "kept back by the traitor");
 	assert_string_equal(drop_text(DROP_WITHHELD), "withheld by the Byzantine replica");
 	assert_string_equal(bad_name(BAD_ECHO), "wrote back the very line that it was given");

@@ -16,15 +16,13 @@ struct counts {
 	unsigned between_correct_cut, between_correct_delayed, from_twin_cut, to_one_twin, notes;
 };
 
-static bool keep(struct play *p)
+static bool keep(struct play *)
 {
-	(void)p;
 	return false;
 }
 
-static bool leave_out(struct play *p)
+static bool leave_out(struct play *)
 {
-	(void)p;
 	return true;
 }
 
@@ -74,32 +72,28 @@ static struct counts send_all(enum correct_links links, fault_filter filter)
 	return c;
 }
 
-static void lossy_links_lose_messages(void **state)
+static void lossy_links_lose_messages(void **)
 {
-	(void)state;
 	struct counts c = send_all(LINKS_LOSSY, keep);
 	assert_true(c.between_correct_cut && c.from_twin_cut && c.to_one_twin && c.notes);
 }
 
-static void delayed_links_lose_none(void **state)
+static void delayed_links_lose_none(void **)
 {
-	(void)state;
 	struct counts c = send_all(LINKS_DELAYED, keep);
 	assert_true(c.between_correct_delayed && c.from_twin_cut);
 	assert_int_equal(c.between_correct_cut, 0);
 }
 
-static void synchronous_links_are_untouched(void **state)
+static void synchronous_links_are_untouched(void **)
 {
-	(void)state;
 	struct counts c = send_all(LINKS_SYNCHRONOUS, keep);
 	assert_true(c.from_twin_cut && c.to_one_twin);
 	assert_int_equal(c.between_correct_cut + c.between_correct_delayed, 0);
 }
 
-static void shrink_can_leave_out_every_partition(void **state)
+static void shrink_can_leave_out_every_partition(void **)
 {
-	(void)state;
 	struct counts c = send_all(LINKS_LOSSY, leave_out);
 	assert_int_equal(c.between_correct_cut + c.from_twin_cut + c.to_one_twin + c.notes, 0);
 }

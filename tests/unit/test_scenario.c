@@ -23,12 +23,11 @@ static struct scenario *parse(const char *text)
 	return s;
 }
 
-static void reads_text_as_editors_save_it(void **state)
+static void reads_text_as_editors_save_it(void **)
 {
 	struct scenario *s = parse("\xef\xbb\xbf# comment\r\n\r\nScenario : 1\r\n\tnodes:\t5 # five\r\n"
 		"command: 'my node' a\\ b \"c'd\"\r\ncaption: Issue #1 \\\r\n   costs $$5\r\n\tnote: one\rnote: two\n"
 		"  kill\tn1\xc2\xa0n5  # both\r\nn2 say text=\"a # b\"\r\ngo 1.5 s\r\nwait follower n1, n2\r\n\x1a");
-	(void)state;
 	assert_string_equal(s->name, "my-test");
 	assert_int_equal(s->nodes, 5);
 	assert_string_equal(s->command[0], "my node");
@@ -52,7 +51,7 @@ static void need_error(const struct refusal *r, const struct err *e)
 		fail_msg("%s\nexpected \"%s\", got \"%s\"", r->text, r->error, e->text);
 }
 
-static void errors_name_the_line(void **state)
+static void errors_name_the_line(void **)
 {
 	static const struct refusal cases[] = {
 		{ "", "f:1: a scenario file begins with" }, { "\nkill n1", "f:2: a scenario file begins with" },
@@ -85,7 +84,6 @@ static void errors_name_the_line(void **state)
 		{ V "note: a", "f:2: note belongs to a step" },
 		{ V "caption: \x1b[2J", "f:2: the line contains the control character U+001B" },
 	};
-	(void)state;
 	for (const struct refusal *r = cases; r < cases + ARRAY_LEN(cases); r++) {
 		struct err e = { "" };
 		assert_null(scenario_parse("f", slice_of(r->text), &e));
@@ -93,18 +91,17 @@ static void errors_name_the_line(void **state)
 	}
 }
 
-static void times_are_exact(void **state)
+static void times_are_exact(void **)
 {
 	static const int64_t expected_ns[] = { 200000, 500000, 7000000, 1000000001, 1500, 3, 2000000000 };
 	struct scenario *s = parse(V "go 200us\ngo 0.5ms\ngo 7\ngo 1.000000001s\nwait 1.5 us\ngo 3ns\ngo 2.s");
-	(void)state;
 	assert_int_equal(s->actions_n, ARRAY_LEN(expected_ns));
 	for (size_t i = 0; i < ARRAY_LEN(expected_ns); i++)
 		assert_int_equal(s->actions[i].ns, expected_ns[i]);
 	scenario_free(s);
 }
 
-static void named_partitions_are_cuts(void **state)
+static void named_partitions_are_cuts(void **)
 {
 	static const struct { const char *command, *cuts; } cases[] = {
 		{ "isolate n2", "cut n2 > n1,n3,n4,n5;cut n1,n3,n4,n5 > n2;" },
@@ -115,7 +112,6 @@ static void named_partitions_are_cuts(void **state)
 	};
 	struct fault cuts[RUN_FAULTS_MAX];
 	struct lanes lanes;
-	(void)state;
 	lanes_init(&lanes, 5, 1);
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct buf text = BUF_EMPTY;
@@ -131,7 +127,7 @@ static void named_partitions_are_cuts(void **state)
 	assert_int_equal(run_fault_parse(&lanes, SLICE("ring"), cuts, NULL), NODES_MAX);
 }
 
-static void tests_demand_only_what_the_lesson_promises(void **state)
+static void tests_demand_only_what_the_lesson_promises(void **)
 {
 	static const struct refusal cases[] = {
 		{ V "kill n1", ":1: a test needs the lab" }, { V "lab: rafts", ":2: there is no lab" },
@@ -153,7 +149,6 @@ static void tests_demand_only_what_the_lesson_promises(void **state)
 		{ V "lab: exactly-once\npause n1\ngo 30s", ":4: a test of the lab exactly-once can last at most 10 s" },
 		{ V "lab: echo\nduration: 1s\ngo 2s", ":4: this line can end at 2 s" },
 	};
-	(void)state;
 	for (const struct refusal *r = cases; r < cases + ARRAY_LEN(cases); r++) {
 		struct err e = { "" };
 		struct test test;
@@ -164,11 +159,10 @@ static void tests_demand_only_what_the_lesson_promises(void **state)
 	}
 }
 
-static void a_test_has_the_scenario_s_size_load_and_points(void **state)
+static void a_test_has_the_scenario_s_size_load_and_points(void **)
 {
 	struct scenario *s = parse(V "lab: echo\nnodes: 7\nclients: 9\nrate: 33\npoints: 4\nruns: 6\nkill *\ngo 2s");
 	struct test test;
-	(void)state;
 	assert_string_equal(scenario_test_make(s, &test, &(struct err){ "" })->id, "echo");
 	assert_ptr_equal(scenario_of_test(&test), s);
 	assert_int_equal(test.nodes, 7);

@@ -62,14 +62,13 @@ static void check_explanation(const json_t *got, const struct deduction *want, c
 		assert_true(c[-1] == ' ' && c[-2] == '.');
 }
 
-static void late_work_loses_what_the_policy_says(void **state)
+static void late_work_loses_what_the_policy_says(void **)
 {
 	static const int64_t spans[] = { 0, 30 * MINUTE_S, DAY_S, 36 * HOUR_S, 3 * DAY_S, 12 * DAY_S };
 	static const int kinds[] = { TIME_EXACT, TIME_EXACT, TIME_DAYS_LATE, TIME_SECONDS_LATE, TIME_UNKNOWN,
 		TIME_CANVAS_LATE };
 	static const struct course_time due = { .at_s = 999999960, .last_s = 1000000019, .text = "SOON" };
 	static const struct course_time later = { .at_s = 1000172760, .last_s = 1000172819, .text = "LATER" };
-	(void)state;
 	for (uint64_t seed = 1; begin_case(seed), seed <= seeds(3000); seed++) {
 		int unit = pick(3), kind = PICK(kinds);
 		struct course course = { .zone = "UTC", .audience = one_in(4) ? COURSE_FOR_GRADERS : COURSE_ORIGINAL };
@@ -102,9 +101,8 @@ static void late_work_loses_what_the_policy_says(void **state)
 enum { TESTS_MAX = 16 };
 enum regrade { AS_IT_RAN, FULL, DROPPED };
 
-static bool has_no_own_tests(const void *ctx, const char *name)
+static bool has_no_own_tests(const void *, const char *)
 {
-	(void)ctx, (void)name;
 	return false;
 }
 
@@ -114,9 +112,8 @@ static json_t *read_rubric(const char *text, struct err *e)
 	return rubric_read("grade.json", has_no_own_tests, NULL, e);
 }
 
-static void a_rubric_weighs_caps_and_deducts(void **state)
+static void a_rubric_weighs_caps_and_deducts(void **)
 {
-	(void)state;
 	for (uint64_t seed = 1; begin_case(seed), seed <= seeds(300); seed++) {
 		struct grade g[TESTS_MAX];
 		json_t *regrades = json_object();
@@ -156,7 +153,7 @@ static void a_rubric_weighs_caps_and_deducts(void **state)
 }
 
 /* Every kind of value in every place of a rubric. */
-static void a_rubric_takes_only_what_it_can_use(void **state)
+static void a_rubric_takes_only_what_it_can_use(void **)
 {
 	static const char *const values[] = { "0", "0.5", "1", "100", "101", "10001", "-1", "\"1\"", "[]", "{}",
 		"\"visible\"" };
@@ -175,7 +172,6 @@ static void a_rubric_takes_only_what_it_can_use(void **state)
 		{ "{\"format\":2,\"storms\":", "}", "..........." }, { "{\"labs\":1,\"storms\":", "}", "..........." },
 		{ "{", "}", "..........." },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(places); i++)
 		for (size_t k = 0; k < ARRAY_LEN(values); k++) {
 			struct err e = { "" };
@@ -220,9 +216,8 @@ static unsigned common_blocks(const unsigned *code, int n)
 	return common;
 }
 
-static void similar_pairs_are_those_of_a_plain_comparison(void **state)
+static void similar_pairs_are_those_of_a_plain_comparison(void **)
 {
-	(void)state;
 	for (uint64_t seed = 1; begin_case(seed), seed <= seeds(200); seed++) {
 		struct buf got = BUF_EMPTY, want = BUF_EMPTY;
 		struct marks all[CLASS_MAX], starter = marks_of_blocks("", 1);

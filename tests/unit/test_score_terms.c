@@ -33,15 +33,13 @@ static struct buf transcript;
 /* --- fakes --- */
 
 /* Reading every lab's starters and solutions would take most of a run's time. */
-int starter_kit_make(const char *folder, const char *course, struct err *e)
+int starter_kit_make(const char *folder, const char *, struct err *e)
 {
-	(void)course;
 	return folder_make(folder, e);
 }
 
-int look_learn(struct gradebook *book, const char *starters, struct references *r, struct err *e)
+int look_learn(struct gradebook *, const char *, struct references *, struct err *)
 {
-	(void)book, (void)starters, (void)r, (void)e;
 	return 0;
 }
 
@@ -319,9 +317,8 @@ static void check_run(const char *arguments)
 	assert_string_equal(file_text("grades/term.csv"), after);
 }
 
-static void random_terms(void **state)
+static void random_terms(void **)
 {
-	(void)state;
 	for (uint64_t seed = 0; seed < seeds(TERMS); seed++) {
 		begin_case(seed);
 		enter_new_folder();

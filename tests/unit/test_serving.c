@@ -44,30 +44,26 @@ static bool passes(const struct outcome *outcomes, size_t n, lane_set nodes, boo
 static const struct outcome silent = { N2, OP_MAYBE, -1 }, refused = { N2, OP_FAILED, ERROR_UNAVAILABLE };
 static const lane_set both = 3;
 
-static void a_node_that_completes_nothing_fails(void **state)
+static void a_node_that_completes_nothing_fails(void **)
 {
-	(void)state;
 	assert_false(passes(&silent, 1, both, false));
 	assert_false(passes(&refused, 1, both, false));
 }
 
-static void one_success_is_enough(void **state)
+static void one_success_is_enough(void **)
 {
-	(void)state;
 	assert_true(passes((const struct outcome[]){ silent, refused, { N2, OP_OK, 0 } }, 3, both, false));
 }
 
-static void only_valid_requests_to_the_named_nodes_count(void **state)
+static void only_valid_requests_to_the_named_nodes_count(void **)
 {
-	(void)state;
 	assert_true(passes(NULL, 0, both, false));
 	assert_true(passes(&(struct outcome){ N2, OP_FAILED, ERROR_MALFORMED }, 1, both, false));
 	assert_true(passes(&silent, 1, lane_bit(N1), false));
 }
 
-static void a_fault_lifts_the_demand(void **state)
+static void a_fault_lifts_the_demand(void **)
 {
-	(void)state;
 	assert_true(passes(&silent, 1, both, true));
 }
 

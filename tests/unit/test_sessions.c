@@ -37,9 +37,8 @@ static void add_step(struct teller *w, const char *step)
 	op->return_seq = record(w, EVENT_REPLY, 0, client);
 }
 
-static bool unordered(struct play *p, const struct op *a, const struct op *b)
+static bool unordered(struct play *, const struct op *, const struct op *)
 {
-	(void)p, (void)a, (void)b;
 	return false;
 }
 
@@ -49,7 +48,7 @@ static void judge(struct teller *w, const struct sessions *s)
 		need_sessions(&w->play, s);
 }
 
-static void histories_get_their_verdicts(void **state)
+static void histories_get_their_verdicts(void **)
 {
 	static const struct {
 		const char *steps;
@@ -75,7 +74,6 @@ static void histories_get_their_verdicts(void **state)
 		{ "2r1 1w1", 0, "validity", false },
 		{ "1f1 2r1", 0, "definite failure", false },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct teller *w = teller_new(1);
 		for (size_t at = 0; at < strlen(cases[i].steps); at += 4)

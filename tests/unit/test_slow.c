@@ -12,9 +12,8 @@
 
 /* --- sizes --- */
 
-static void a_size_does_not_depend_on_spelling(void **state)
+static void a_size_does_not_depend_on_spelling(void **)
 {
-	(void)state;
 	static const char *const same[][2] = {
 		{ "{\"a\":[1,2]}", "{ \"a\" :\t[ 1 , 2 ] }" },
 		{ "{\"a\":\"<é€😀\"}", "{\"a\":\"\\u003c\\u00e9\\u20ac\\ud83d\\ude00\"}" },
@@ -41,9 +40,8 @@ static const char *take(struct input_queue *q)
 	return input_queue_take(q, &input) ? input.item.body.s : "nothing";
 }
 
-static void timers_go_first_but_take_turns_with_messages(void **state)
+static void timers_go_first_but_take_turns_with_messages(void **)
 {
-	(void)state;
 	struct input_queue q = { 0 };
 	add(&q, ITEM_MESSAGE, "first", 1);
 	add(&q, ITEM_MESSAGE, "second", 2);
@@ -59,9 +57,8 @@ static void timers_go_first_but_take_turns_with_messages(void **state)
 	input_queue_done(&q);
 }
 
-static void a_long_queue_keeps_its_order_and_has_a_limit(void **state)
+static void a_long_queue_keeps_its_order_and_has_a_limit(void **)
 {
-	(void)state;
 	struct input_queue q = { 0 };
 	struct queued_input input;
 	uint64_t added = 0, taken = 0;

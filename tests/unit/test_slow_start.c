@@ -8,7 +8,7 @@
 
 #include "process/slow_start.h"
 
-static void decides_by_where_the_time_went(void **state)
+static void decides_by_where_the_time_went(void **)
 {
 	static const struct {
 		int64_t elapsed_s, waited_s, cpu_s, cluster_cpu_s;
@@ -23,7 +23,6 @@ static void decides_by_where_the_time_went(void **state)
 		{ 51, 49, 2, 6, SLOW_START_STARVED },
 		{ 51, 49, 2, 50, SLOW_START_OVERDUE }, /* one of 25 that spin */
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct start_times t = { .elapsed_ns = cases[i].elapsed_s * NS_PER_S, .limit_ns = 10 * NS_PER_S,
 			.waited_ns = cases[i].waited_s * NS_PER_S, .cpu_ns = cases[i].cpu_s * NS_PER_S,

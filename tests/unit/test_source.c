@@ -55,17 +55,15 @@ static struct source *open_run(void)
 	return s;
 }
 
-static void append_seq(void *list, const struct lanes *lanes, const struct event *e)
+static void append_seq(void *list, const struct lanes *, const struct event *e)
 {
-	(void)lanes;
 	buf_printf(list, "%llu ", (unsigned long long)e->seq);
 }
 
-static void test_selection(void **state)
+static void test_selection(void **)
 {
 	struct source *s = open_run(), *plain = open_run();
 	struct rng rng;
-	(void)state;
 	rng_seed(&rng, 2);
 	for (int i = 0; i < JUMPS; i++) {
 		struct buf got = BUF_EMPTY, expected = BUF_EMPTY;
@@ -108,13 +106,12 @@ static void assert_same_moment(const struct moment *a, const struct moment *b)
 	}
 }
 
-static void test_jumps(void **state)
+static void test_jumps(void **)
 {
 	struct source *s = open_run(), *plain = open_run();
 	struct survey *survey = xmalloc(sizeof *survey);
 	struct moment moment = { 0 }, jumped;
 	struct board board;
-	(void)state;
 	board_init(&board, source_lanes(s));
 	survey_init(survey, source_lanes(s));
 	while (survey_go(survey, s, NS_PER_S))
@@ -136,12 +133,11 @@ static void test_jumps(void **state)
 	source_close(plain);
 }
 
-static void test_lanes_outlive_a_live_run(void **state)
+static void test_lanes_outlive_a_live_run(void **)
 {
 	struct arena arena;
 	struct lanes lanes;
 	struct err err;
-	(void)state;
 	arena_init(&arena);
 	lanes_init(&lanes, NODES, 1);
 	struct trace *trace = trace_new(&arena, &lanes);

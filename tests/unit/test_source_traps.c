@@ -59,16 +59,14 @@ static const struct example {
 
 static char *folder;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-	(void)state;
 	folder = xasprintf("%s/test-traps-XXXXXX", scratch_folder());
 	return mkdtemp(folder) ? 0 : -1;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	int status = tree_remove(folder, &(struct err){ "" });
 	free(folder);
 	return status;
@@ -95,9 +93,8 @@ static int count_lines(const char *code)
 	return n;
 }
 
-static void each_trap_finds_its_mistake_and_not_the_correction(void **state)
+static void each_trap_finds_its_mistake_and_not_the_correction(void **)
 {
-	(void)state;
 	size_t traps = 0;
 	while (source_traps[traps].suffix)
 		traps++;

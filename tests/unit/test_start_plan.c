@@ -52,9 +52,8 @@ static const struct row {
 	{ { HOSTED, .isolation = ISOLATION_USER, .storm = 6 }, "host", NULL },
 };
 
-static void each_row_gets_its_plan(void **state)
+static void each_row_gets_its_plan(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct start_plan plan = start_plan_choose(&rows[i].facts);
 		bool has_reason = rows[i].reason ? plan.reason && strstr(plan.reason, rows[i].reason) : !plan.reason;
@@ -86,9 +85,8 @@ static bool combination(unsigned number, struct start_facts *f)
 	return number == 0;
 }
 
-static void no_combination_breaks_isolation_or_lacks_a_reason(void **state)
+static void no_combination_breaks_isolation_or_lacks_a_reason(void **)
 {
-	(void)state;
 	struct start_facts f;
 	for (unsigned i = 0; combination(i, &f); i++) {
 		struct start_plan plan = start_plan_choose(&f);

@@ -40,9 +40,8 @@ static int64_t script_now(const struct fabric *f)
 	return script_of(f)->now_ns;
 }
 
-static int script_next(struct fabric *f, int64_t until_ns, struct event *e, struct err *err)
+static int script_next(struct fabric *f, int64_t until_ns, struct event *, struct err *)
 {
-	(void)e, (void)err;
 	script_of(f)->now_ns = until_ns;
 	return 0;
 }
@@ -167,9 +166,8 @@ static struct test without(unsigned kinds)
 	return (struct test){ .swarm.without = kinds };
 }
 
-static void test_rare_types_and_service_replies_are_held(void **state)
+static void test_rare_types_and_service_replies_are_held(void **)
 {
-	(void)state;
 	struct tally t = run(&strategy_held_messages, without(SWARM_DUPLICATE), 0, true);
 	assert_true(t.held_votes > SEEDS / 3);
 	assert_true(t.held_pings < 3 * t.held_votes); /* there are 50 times as many */
@@ -178,17 +176,15 @@ static void test_rare_types_and_service_replies_are_held(void **state)
 	assert_int_equal(t.kind[FAULT_REDELIVER], 0);
 }
 
-static void test_held_messages_are_released_at_a_restart_or_at_the_end(void **state)
+static void test_held_messages_are_released_at_a_restart_or_at_the_end(void **)
 {
-	(void)state;
 	struct tally t = run(&strategy_held_messages, without(0), 0, true);
 	assert_true(t.released_at_restart > 0);
 	assert_int_equal(t.last_release_ns, RUN_MS * NS_PER_MS);
 }
 
-static void test_holding_follows_the_fault_model(void **state)
+static void test_holding_follows_the_fault_model(void **)
 {
-	(void)state;
 	struct test fifo = { .swarm.without = SWARM_REORDER, .network.in_order = true };
 	assert_int_equal(run(&strategy_held_messages, without(SWARM_DELAY), 0, true).kind[FAULT_HOLD], 0);
 	assert_int_equal(run(&strategy_held_messages, without(SWARM_REORDER), 0, true).kind[FAULT_HOLD], 0);
@@ -198,9 +194,8 @@ static void test_holding_follows_the_fault_model(void **state)
 	assert_int_equal(t.kind[FAULT_RELEASE], 0); /* all are timed */
 }
 
-static void test_old_replies_arrive_while_the_new_request_is_held(void **state)
+static void test_old_replies_arrive_while_the_new_request_is_held(void **)
 {
-	(void)state;
 	struct tally t = run(&strategy_old_messages, without(0), 0, true);
 	assert_true(t.late_requests > 0);
 	assert_true(t.replayed_votes >= 2 * t.late_requests); /* one from each peer */
@@ -208,9 +203,8 @@ static void test_old_replies_arrive_while_the_new_request_is_held(void **state)
 	assert_true(t.oldest_ns > NS_PER_S);
 }
 
-static void test_redelivery_follows_the_fault_model(void **state)
+static void test_redelivery_follows_the_fault_model(void **)
 {
-	(void)state;
 	const struct test excluded[] = { without(SWARM_DUPLICATE), without(SWARM_REORDER), without(SWARM_DELAY),
 		{ .network.in_order = true } };
 	for (size_t i = 0; i < ARRAY_LEN(excluded); i++)
@@ -220,16 +214,14 @@ static void test_redelivery_follows_the_fault_model(void **state)
 	assert_in_range(t.oldest_ns, 1, NS_PER_S);
 }
 
-static void test_one_type_stalls_for_the_outage(void **state)
+static void test_one_type_stalls_for_the_outage(void **)
 {
-	(void)state;
 	assert_in_range(run(&strategy_stalled_type, without(0), 0, true).stalls, SEEDS / 4, 3 * SEEDS / 4);
 	assert_int_equal(run(&strategy_stalled_type, without(SWARM_REORDER), 0, true).kind[FAULT_LATE], 0);
 }
 
-static void test_quick_restarts(void **state)
+static void test_quick_restarts(void **)
 {
-	(void)state;
 	struct tally t = run(&strategy_quick_restarts, (struct test){ .disk = DISK_FAULTS }, lane_bit(N1), true);
 	assert_true(t.second_crashes > 0);
 	assert_int_equal(t.kind[FAULT_START], t.kind[FAULT_KILL]);
@@ -239,9 +231,8 @@ static void test_quick_restarts(void **state)
 	assert_int_equal(run(&strategy_quick_restarts, without(0), 0, true).kind[FAULT_KILL], 0);
 }
 
-static void test_the_second_crash_can_be_a_power_loss(void **state)
+static void test_the_second_crash_can_be_a_power_loss(void **)
 {
-	(void)state;
 	struct tally t = run(&strategy_quick_restarts, (struct test){ .disk = KILL_THEN_POWER_LOSS }, lane_bit(N1), true);
 	assert_in_range(t.kind[FAULT_POWERLOSS], 1, t.kind[FAULT_KILL]);
 }

@@ -19,9 +19,8 @@ static int run_script(struct subprocess s, const char *script)
 	return subprocess_run(&s);
 }
 
-static void a_failure_to_start_is_not_an_exit_status(void **state)
+static void a_failure_to_start_is_not_an_exit_status(void **)
 {
-	(void)state;
 	assert_int_equal(subprocess_run(&(struct subprocess){ .argv = (const char *[]){ "/missing", NULL } }),
 		SUBPROCESS_NO_EXEC);
 	assert_int_equal(errno, ENOENT);
@@ -31,11 +30,10 @@ static void a_failure_to_start_is_not_an_exit_status(void **state)
 	assert_int_equal(WEXITSTATUS(run_script((struct subprocess){ 0 }, "exit 127")), 127);
 }
 
-static void it_gets_its_descriptors_folder_and_variables(void **state)
+static void it_gets_its_descriptors_folder_and_variables(void **)
 {
 	char text[64] = "";
 	int fds[2];
-	(void)state;
 	assert_int_equal(pipe2(fds, O_CLOEXEC), 0);
 	setenv("KEPT", "k", 1);
 	setenv("REMOVED", "r", 1);
@@ -49,9 +47,8 @@ static void it_gets_its_descriptors_folder_and_variables(void **state)
 	assert_null(getenv("ADDED"));
 }
 
-static void only_the_named_signals_are_reset(void **state)
+static void only_the_named_signals_are_reset(void **)
 {
-	(void)state;
 	signal(SIGUSR1, SIG_IGN);
 	assert_int_equal(run_script((struct subprocess){ 0 }, "kill -USR1 $$"), 0);
 	const struct subprocess resets = { .default_signals = SIGNAL_BIT(SIGUSR1) };
@@ -66,10 +63,9 @@ static int raise_in_child(const struct subprocess *s, int number)
 	return subprocess_wait(pid);
 }
 
-static void signals_are_unblocked_by_default(void **state)
+static void signals_are_unblocked_by_default(void **)
 {
 	sigset_t blocked;
-	(void)state;
 	sigemptyset(&blocked);
 	sigaddset(&blocked, SIGUSR2);
 	sigprocmask(SIG_BLOCK, &blocked, NULL);
@@ -77,12 +73,11 @@ static void signals_are_unblocked_by_default(void **state)
 	assert_int_equal(raise_in_child(&(struct subprocess){ .keeps_signal_mask = true }, SIGUSR2), 0);
 }
 
-static void a_session_of_its_own_ends_with_its_parent(void **state)
+static void a_session_of_its_own_ends_with_its_parent(void **)
 {
 	const struct subprocess sleeper = { .argv = (const char *[]){ "sleep", "20", NULL }, .own_session = true,
 		.death_signal = SIGKILL };
 	int status = 0;
-	(void)state;
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
 	pid_t parent = subprocess_fork_worker(SIGKILL);
 	if (parent == 0) {

@@ -11,9 +11,8 @@
 
 #include <cmocka.h>
 
-static void nothing(struct play *p)
+static void nothing(struct play *)
 {
-	(void)p;
 }
 
 static const char *const requests[] = { "{\"type\":\"generate\"}", NULL };
@@ -30,9 +29,8 @@ static void check_rows(const struct lab *lab, const struct test *t)
 	}
 }
 
-static void built_in_rows_have_no_mistake(void **state)
+static void built_in_rows_have_no_mistake(void **)
 {
-	(void)state;
 	for (const struct lab *const *lab = all_labs; *lab; lab++) {
 		check_rows(*lab, (*lab)->tests);
 		check_rows(*lab, (*lab)->optional);
@@ -42,7 +40,7 @@ static void built_in_rows_have_no_mistake(void **state)
 #define CRASH { "crash", "n2 crashes", .script = "kill n2" }
 #define INSIDE { "inside", "a check", .play = nothing, .slot = BEFORE_JUDGE }
 
-static void mistakes_are_named(void **state)
+static void mistakes_are_named(void **)
 {
 	const struct { struct test row; const char *named; } cases[] = {
 		{ { .script = "kill n2", .phases = PHASES(CRASH) }, "Make that script a phase" },
@@ -60,7 +58,6 @@ static void mistakes_are_named(void **state)
 		{ { .nodes = 3, .part = &plain, .day.answered = 120 }, "percentage" },
 		{ { .nodes = 3, .part = &without_poll }, "no .poll" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		const char *mistake = test_row_mistake(&cases[i].row);
 		if (!mistake || !strstr(mistake, cases[i].named))
@@ -68,9 +65,8 @@ static void mistakes_are_named(void **state)
 	}
 }
 
-static void a_script_runs_unless_it_is_a_setting(void **state)
+static void a_script_runs_unless_it_is_a_setting(void **)
 {
-	(void)state;
 	assert_true(test_row_has_steps(&(struct test){ .part = &plain, .script = "kil n2" }));
 	assert_true(test_row_has_steps(&(struct test){ .part = &with_begin, .script = "kill n2" }));
 	assert_true(test_row_has_steps(&(struct test){ .part = &with_begin, .script = "commit; heal" }));

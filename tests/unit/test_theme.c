@@ -27,9 +27,8 @@ static double contrast(uint32_t a, uint32_t b)
 	return (fmax(luminance(a), luminance(b)) + 0.05) / (fmin(luminance(a), luminance(b)) + 0.05);
 }
 
-static void every_look_has_enough_contrast(void **state)
+static void every_look_has_enough_contrast(void **)
 {
-	(void)state;
 	assert_true(contrast(0x767676, 0xffffff) > 4.5 && contrast(0x777777, 0xffffff) < 4.5);
 	assert_int_equal(theme_rgb(130), 0xaf5f00);
 	assert_int_equal(theme_rgb(241), 0x626262);
@@ -43,10 +42,9 @@ static void every_look_has_enough_contrast(void **state)
 		}
 }
 
-static void each_source_overrides_the_one_before(void **state)
+static void each_source_overrides_the_one_before(void **)
 {
 	struct err e;
-	(void)state;
 	unsetenv(THEME_VARIABLE);
 	unsetenv("COLORFGBG");
 	assert_int_equal(theme_current(), THEME_DARK);
@@ -77,9 +75,8 @@ static bool picture_has(const char *theme, const char *css)
 	return has;
 }
 
-static void a_picture_follows_the_reader_unless_a_theme_is_chosen(void **state)
+static void a_picture_follows_the_reader_unless_a_theme_is_chosen(void **)
 {
-	(void)state;
 	assert_true(picture_has("auto", "prefers-color-scheme"));
 	assert_false(picture_has("light", "prefers-color-scheme"));
 	assert_true(picture_has("light", "rect{fill:#ffffff}"));

@@ -8,7 +8,7 @@
 
 #include "grade/intake/timestamp.h"
 
-static void forms_of_one_time(void **state)
+static void forms_of_one_time(void **)
 {
 	static const char *const forms[] = {
 		"2027-03-13 20:15", "2027-03-13T20:15:00.365935Z", "2027-03-13 15:15:00 -0500", "2027-03-14 01:45+05:30",
@@ -16,7 +16,6 @@ static void forms_of_one_time(void **state)
 		"13.03.27 20:15", "13-03-2027 20:15", "13-Mar-27 20:15", "Mar. 13th, 2027 at 8:15 p.m.",
 		"Saturday, 13 March 2027, 8:15\xe2\x80\xafPM", "sábado, 13 de março de 2027 às 20:15",
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(forms); i++) {
 		struct timestamp t, again;
 		json_t *iso = timestamp_to_iso(forms[i], 0, &(struct err){ "" });
@@ -28,7 +27,7 @@ static void forms_of_one_time(void **state)
 	}
 }
 
-static void errors_name_the_cause(void **state)
+static void errors_name_the_cause(void **)
 {
 	static const char *const cases[][2] = {
 		{ "3/4/2027 10:00", "both orders" }, { "27/03/13 10:00", "first or last" }, { "3/13/2027", "no time of day" },
@@ -38,7 +37,6 @@ static void errors_name_the_cause(void **state)
 		{ "13 March 08:15", "year" }, { "before 13 March 2027 08:15", "unknown" },
 		{ "May 13 March 2027 8:15", "unknown" },
 	};
-	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct err e = { "" };
 		if (timestamp_to_iso(cases[i][0], MONTH_FIRST | DAY_FIRST, &e) || !strstr(e.text, cases[i][1]))

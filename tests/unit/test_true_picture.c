@@ -133,10 +133,9 @@ static void compare_samples(struct dash *d, int count)
 		free(samples[i].picture);
 }
 
-static void different_connections_look_different(void **state)
+static void different_connections_look_different(void **)
 {
 	static struct dash d;
-	(void)state;
 	for (int nodes = 3; nodes <= NODES_MOST; nodes += 2) {
 		int count = nodes == 3 ? 64 : SAMPLES;
 		open_run(&d, nodes, count);
@@ -150,12 +149,11 @@ static void different_connections_look_different(void **state)
 	}
 }
 
-static void sides_are_together_and_rows_keep_their_height(void **state)
+static void sides_are_together_and_rows_keep_their_height(void **)
 {
 	static struct dash d;
 	static struct board_plan p;
 	int tall = 0, pitch = 0, partitions = 0;
-	(void)state;
 	open_run(&d, 5, SAMPLES);
 	for (int i = 0; i < SAMPLES; i++) {
 		dash_goto(&d, samples[i].seq);

@@ -136,9 +136,8 @@ static void compare(struct arena *a, const struct sample *s, int order, size_t *
 	}
 }
 
-static void finds_a_shortest_cycle_of_each_kind(void **state)
+static void finds_a_shortest_cycle_of_each_kind(void **)
 {
-	(void)state;
 	size_t lengths[TXNS + 1] = { 0 };
 	for (uint64_t seed = 0; seed < (getenv("DLAB_SOAK") ? 300000u : 6000u); seed++) {
 		struct rng rng;

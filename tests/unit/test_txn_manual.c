@@ -94,9 +94,8 @@ static void check_row(struct page *p, char *row)
 	}
 }
 
-static void the_page_lists_every_anomaly_and_model(void **state)
+static void the_page_lists_every_anomaly_and_model(void **)
 {
-	(void)state;
 	struct buf text = BUF_EMPTY;
 	struct page p = { .heading = NULL };
 	struct err e;

@@ -31,18 +31,16 @@ static int violation(const char *name, const struct txn *txns, size_t n, unsigne
 
 #define EXPECT(kind, model, txns, how) assert_int_equal(violation(model, txns, ARRAY_LEN(txns), how), kind)
 
-static void final_values_reveal_a_write_cycle(void **state)
+static void final_values_reveal_a_write_cycle(void **)
 {
-	(void)state;
 	struct txn txns[] = { TXN(W(1, 1), W(2, 1)), TXN(W(1, 2), W(2, 2)), TXN(R(1, 1), R(2, 2)) };
 	EXPECT(NONE, "read-committed", txns, REGISTERS);
 	txns[2].final = true;
 	EXPECT(TXN_G0, "read-uncommitted", txns, REGISTERS);
 }
 
-static void elle_assumes_that_writes_follow_reads(void **state)
+static void elle_assumes_that_writes_follow_reads(void **)
 {
-	(void)state;
 	const struct txn txns[] = { TXN(W(1, 1), R(2, 1), W(2, 2)), TXN(W(2, 1), R(1, 1), W(1, 2)) };
 	EXPECT(NONE, "read-uncommitted", txns, REGISTERS);
 	EXPECT(TXN_G0, "read-uncommitted", txns, REGISTERS | AS_ELLE);
@@ -51,9 +49,8 @@ static void elle_assumes_that_writes_follow_reads(void **state)
 	EXPECT(TXN_CYCLIC_VERSIONS, "read-uncommitted", one_key, REGISTERS | AS_ELLE);
 }
 
-static void elle_tolerates_more(void **state)
+static void elle_tolerates_more(void **)
 {
-	(void)state;
 	const struct txn garbage[] = { TXN(R(1, 0)) },
 		forked[] = { TXN(W(1, 1)), TXN(W(1, 2)), TXN(R(1, 1)), TXN(R(1, 2)) };
 	EXPECT(TXN_GARBAGE, "read-uncommitted", garbage, REGISTERS);
@@ -68,9 +65,8 @@ static void elle_tolerates_more(void **state)
 	EXPECT(TXN_FUTURE_READ, "read-committed", future, AS_ELLE);
 }
 
-static void each_level_forbids_one_more_anomaly(void **state)
+static void each_level_forbids_one_more_anomaly(void **)
 {
-	(void)state;
 	const struct txn lost[] = { TXN(EMPTY(1), W(1, 1)), TXN(EMPTY(1), W(1, 2)) };
 	const struct txn skew[] = { TXN(EMPTY(1), W(2, 1)), TXN(EMPTY(2), W(1, 1)) };
 	const struct txn stale[] = { TXN(W(1, 1)), { .call = 3, .ret = 4, .client = 1, STEPS(EMPTY(1)) } };
@@ -85,9 +81,8 @@ static void each_level_forbids_one_more_anomaly(void **state)
 	}
 }
 
-static void lists_of_models(void **state)
+static void lists_of_models(void **)
 {
-	(void)state;
 	struct err e;
 	assert_int_equal(txn_models_validate("read-committed,read-atomic , serializable", &e), 0);
 	assert_int_equal(txn_models_validate("", &e), -1);
@@ -99,9 +94,8 @@ static void lists_of_models(void **state)
 	assert_non_null(strstr(e.text, "'PRAM' cannot be checked"));
 }
 
-static void counter_sums_are_the_subset_sums(void **state)
+static void counter_sums_are_the_subset_sums(void **)
 {
-	(void)state;
 	const struct counter_delta deltas[] = { { 7, true }, { -2, true }, { -70, false }, { 3, false }, { 128, false } };
 	struct arena a;
 	arena_init(&a);

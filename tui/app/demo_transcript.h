@@ -8,12 +8,12 @@
 #include "demos/demo_session.h"
 
 /* Plays and finishes the session. Returns what session_finish does. */
-int transcript_of_session(struct demo_session *, bool automatic, struct err *);
+[[nodiscard]] int transcript_of_session(struct demo_session *, bool automatic, struct err *);
 /* 0, or -1 and an error. */
-int transcript_of_recording(const char *path, bool automatic, struct err *);
+[[nodiscard]] int transcript_of_recording(const char *path, bool automatic, struct err *);
 
 enum puzzle_part { PUZZLE_PART_ATTACK, PUZZLE_PART_SOLUTION, PUZZLE_PART_ALL };
 /* The same for a puzzle with a twin, without pauses. In an attack, stdin replaces the solution. */
-int transcript_of_puzzle(struct demo_session *, enum puzzle_part, bool *wants_solution, struct err *);
+[[nodiscard]] int transcript_of_puzzle(struct demo_session *, enum puzzle_part, bool *wants_solution, struct err *);
 
 #endif

@@ -110,10 +110,10 @@ static void stop_run(struct live_control *c, struct live **run, bool is_branch)
 	*run = NULL;
 	if (is_branch && c->branch.n) {
 		script_of_branch(c, &script);
-		script_store(&script, path, &ignored);
+		(void)script_store(&script, path, &ignored);
 		script_done(&script);
 	} else if (!is_branch && c->presenter->run.demo) {
-		demo_store_script(&c->presenter->run, path, &ignored);
+		(void)demo_store_script(&c->presenter->run, path, &ignored);
 	}
 	free(path);
 }

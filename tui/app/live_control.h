@@ -31,24 +31,24 @@ struct live_control {
 };
 
 /* Replaces any live run. `words` are the arguments of `dlab run`; `cwd` may be NULL. */
-int control_start(struct live_control *, char *const *words, const char *cwd, struct err *);
+[[nodiscard]] int control_start(struct live_control *, char *const *words, const char *cwd, struct err *);
 /* Ends all runs. The files of a demo get their captions. */
 void control_stop(struct live_control *);
 /* After control_stop, once the dashboard has closed its file. */
 void control_done(struct live_control *);
 /* A line for `dlab run` from the user. */
-int control_send(struct live_control *, const char *line, struct err *);
+[[nodiscard]] int control_send(struct live_control *, const char *line, struct err *);
 /* Continues the sim run on the screen from the playhead, as a new live run. */
-int control_fork(struct live_control *, struct err *);
+[[nodiscard]] int control_fork(struct live_control *, struct err *);
 /* Replaces a run of the user's code with a new one. If that does not start, it appends why, and the old one stays. */
 int control_restart(struct live_control *, struct buf *error);
 /* Lets virtual time pass, and pauses. */
-int control_advance(struct live_control *, int64_t ns, struct err *);
-int control_undo(struct live_control *, struct err *);
+[[nodiscard]] int control_advance(struct live_control *, int64_t ns, struct err *);
+[[nodiscard]] int control_undo(struct live_control *, struct err *);
 /* Leaves the branch for the demo's script. */
-int control_return(struct live_control *, struct err *);
+[[nodiscard]] int control_return(struct live_control *, struct err *);
 /* Saves the run on the screen as a scenario file. */
-int control_save(struct live_control *, const char *path, struct err *);
+[[nodiscard]] int control_save(struct live_control *, const char *path, struct err *);
 /* Gives the run time, and does presenter_tick. True when the screen may have changed. */
 bool control_tick(struct live_control *, int64_t dt_ns);
 
@@ -60,7 +60,7 @@ bool repeat_tick(struct live_control *);
 
 /* --- source_save.c: saves the run that the dashboard shows as a scenario file --- */
 /* Of `demo`, only `lab`, `servers` and `script` are used. With `replay`, it appends the result of save_replay. */
-int source_save(struct live_control *, const struct recording *demo, const char *path, struct buf *replay,
+[[nodiscard]] int source_save(struct live_control *, const struct recording *demo, const char *path, struct buf *replay,
 	struct err *);
 
 #endif

@@ -40,7 +40,7 @@ struct presenter {
 
 /* Both end the previous demo. For presenter_begin, the dashboard already shows the live run. */
 void presenter_begin(struct presenter *, const struct scenario *, struct live *);
-int presenter_replay(struct presenter *, const char *recording, struct err *);
+[[nodiscard]] int presenter_replay(struct presenter *, const char *recording, struct err *);
 void presenter_end(struct presenter *);
 bool presenter_replays(const struct presenter *);
 /* Between presenter_leave and presenter_return, the script waits, and the dashboard shows a branch. */

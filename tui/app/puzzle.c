@@ -231,7 +231,7 @@ static void set_up(struct live_control *c)
 	if ((size_t)p->run.step == c->puzzle.scenario->goal_step)
 		c->puzzle.stage = PUZZLE_ATTACK;
 	else if (c->dash->narration.branch) /* a key came too early */
-		control_return(c, &(struct err){ "" });
+		(void)control_return(c, &(struct err){ "" });
 	else if (!p->run.hurry || !c->dash->playing) /* an early key may have paused it */
 		presenter_key(p, 1);
 }

@@ -37,7 +37,7 @@ bool puzzle_tick(struct live_control *);
  * False if the demo should take it. */
 bool puzzle_key(struct live_control *, int by);
 /* The key for leaving a branch. Once the solution or the replay has begun, it starts the puzzle again. */
-int puzzle_return(struct live_control *, struct err *);
+[[nodiscard]] int puzzle_return(struct live_control *, struct err *);
 /* The exit status: EXIT_FAILED if a puzzle with a twin has not been solved. */
 int puzzle_status(const struct puzzle *);
 /* Once the presenter has ended the demo. */

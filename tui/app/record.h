@@ -13,7 +13,7 @@ struct record_spec {
 };
 
 /* `run` is a run file with a demo's script. 0, or -1 and an error. */
-int record_demo(const char *run, const struct record_spec *, struct err *);
+[[nodiscard]] int record_demo(const char *run, const struct record_spec *, struct err *);
 /* Both go by the file's name. */
 bool record_is_run_file(const char *path);
 bool record_takes_step(const char *path);

@@ -53,7 +53,7 @@ int still_write(const struct still *s, struct err *e)
 		if (s->view >= 0)
 			d.view = (enum view)s->view;
 		if (s->lesson)
-			lesson_open(&d, NULL, &(struct err){ "" });
+			(void)lesson_open(&d, NULL, &(struct err){ "" });
 		grid_init(&g, s->w, s->h, d.ascii);
 		dash_draw(&d, &g); /* keys go by what was drawn */
 		for (const char *k = s->keys ? s->keys : ""; *k; k++)

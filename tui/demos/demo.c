@@ -446,7 +446,7 @@ bool demo_see(struct demo_run *r, struct source *s, uint64_t seq, int64_t now_ns
 			break;
 		r->seen++;
 		facts_add(&r->facts, s, e);
-		scenario_check_kernel(r->demo, e, &r->refusal);
+		(void)scenario_check_kernel(r->demo, e, &r->refusal);
 		watch_board(r);
 	}
 	if (now_ns > r->facts.now_ns)

@@ -11,7 +11,7 @@ struct demo_cluster {
 };
 
 /* `command` replaces the scenario's own, or is NULL. Call demo_cluster_done also after an error. */
-int demo_cluster_init(struct demo_cluster *, const struct scenario *, const char *fabric, uint64_t seed,
+[[nodiscard]] int demo_cluster_init(struct demo_cluster *, const struct scenario *, const char *fabric, uint64_t seed,
 	char *const *command, struct err *);
 void demo_cluster_done(struct demo_cluster *);
 /* Whether the demo plays on a lab's servers, and this machine cannot run them on sim. */

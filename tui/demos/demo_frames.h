@@ -23,6 +23,6 @@ void demo_show_end(struct dash *, const struct demo_script *);
 /* The place in a step at a time, which is limited to the step. */
 struct script_place demo_place_at(struct dash *, const struct demo_script *, size_t step, int64_t t_ns);
 /* Opens a demo's run file in a dashboard, at the first step. Call script_done also after an error. */
-int demo_open_recording(struct dash *, struct demo_script *, const char *path, struct err *);
+[[nodiscard]] int demo_open_recording(struct dash *, struct demo_script *, const char *path, struct err *);
 
 #endif

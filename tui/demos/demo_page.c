@@ -4,7 +4,16 @@
 
 #include "export/export_player.h"
 #include "demo_frames.h"
-#include "slides.h"
+
+static const unsigned char slides_html[] = {
+#embed "slides.html" suffix(, 0)
+};
+static const unsigned char slides_css[] = {
+#embed "slides.css" suffix(, 0)
+};
+static const unsigned char slides_js[] = {
+#embed "slides.js" suffix(, 0)
+};
 
 enum { NARROW_COLUMNS = MIN_W, NARROW_ROWS = 26 };
 
@@ -44,7 +53,8 @@ static void add_head(struct buf *b, const struct demo_script *s, const char *lin
 {
 	export_html_head(b, key);
 	export_add_text(b, s->title);
-	buf_printf(b, "</title>\n<style>\n%s%s</style>\n</head>\n<body>\n<header>\n<h1>", export_html_css, slides_css);
+	buf_printf(b, "</title>\n<style>\n%s%s</style>\n</head>\n<body>\n<header>\n<h1>", export_html_css,
+		(const char *)slides_css);
 	export_add_text(b, s->title);
 	buf_str(b, "</h1>\n");
 	add_paragraph(b, "about", s->summary);
@@ -94,7 +104,8 @@ static void add_page(struct buf *b, struct dash *d, const struct demo_script *s,
 	film_print(b, d, s, plan, NARROW_COLUMNS, NARROW_ROWS);
 	buf_str(b, "</div>\n</div>\n");
 	add_steps(b, s, plan, o.demo);
-	buf_printf(b, "</main>\n%s<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n", slides_html, key, slides_js);
+	buf_printf(b, "</main>\n%s<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n",
+		(const char *)slides_html, key, (const char *)slides_js);
 	free(plan);
 }
 

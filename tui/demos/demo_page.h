@@ -11,9 +11,9 @@ enum { DEMO_PAGE_COLUMNS = 100, DEMO_PAGE_ROWS = 26 }; /* the default size of th
 
 /* Appends the page of a run file that has a demo's script. A narrow screen gets a second picture, with fewer columns.
  * 0, or -1 and an error. */
-int demo_page_print(struct buf *, const char *run_path, int columns, int rows, struct err *);
+[[nodiscard]] int demo_page_print(struct buf *, const char *run_path, int columns, int rows, struct err *);
 /* The same in the default size, for a site. `links` is HTML that leads to its other pages. */
-int demo_page_print_linked(struct buf *, const char *run_path, const struct scenario *, const char *links,
+[[nodiscard]] int demo_page_print_linked(struct buf *, const char *run_path, const struct scenario *, const char *links,
 	struct err *);
 
 /* --- demo_film.c: the frames of a played demo: the view at each caption, and between one caption and the next --- */

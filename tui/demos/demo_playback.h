@@ -13,7 +13,7 @@ struct replayer {
 	bool begun;                /* the step has started to play */
 };
 
-int replayer_open(struct replayer *, struct dash *, const char *path, struct err *);
+[[nodiscard]] int replayer_open(struct replayer *, struct dash *, const char *path, struct err *);
 /* by > 0 plays the step, or jumps to its end if it plays or has been played. by < 0 goes back a step. */
 void replayer_key(struct replayer *, struct dash *, int by);
 /* Instead of dash_tick. */

@@ -19,6 +19,7 @@ struct demo_session {
 };
 
 /* Starts the cluster, and stops at the first caption. Call session_close also after an error. */
+[[nodiscard]]
 int session_open(struct demo_session *, const struct scenario *, const struct demo_cluster *, bool sim, struct err *);
 /* A command from the presenter. */
 void session_interfere(struct demo_session *, const char *line);
@@ -27,14 +28,14 @@ bool session_advance(struct demo_session *);
 /* False once the demo is over or has failed, or its run has ended. */
 bool session_continues(const struct demo_session *);
 /* Ends the run, and stores the script in its file. EXIT_PASSED; or an error with EXIT_FAILED (a condition) or -1. */
-int session_finish(struct demo_session *, struct err *);
+[[nodiscard]] int session_finish(struct demo_session *, struct err *);
 /* Plays all steps, and finishes. With `check`, each caption must pass claims_check. */
-int session_play_all(struct demo_session *, bool check, struct err *);
+[[nodiscard]] int session_play_all(struct demo_session *, bool check, struct err *);
 void session_close(struct demo_session *);
 
 /* Stores the script in the file of a run that has ended. */
-int script_store(const struct demo_script *, const char *path, struct err *);
+[[nodiscard]] int script_store(const struct demo_script *, const char *path, struct err *);
 /* The same for a demo, as far as it has played. */
-int demo_store_script(const struct demo_run *, const char *path, struct err *);
+[[nodiscard]] int demo_store_script(const struct demo_run *, const char *path, struct err *);
 
 #endif

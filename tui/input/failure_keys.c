@@ -10,11 +10,10 @@ static void turn_to(struct dash *d, enum failure_page page)
 	*d->find = '\0';
 }
 
-void failure_key_rule(struct dash *d, const char *arg)
+void failure_key_rule(struct dash *d, const char *)
 {
 	struct buf text = BUF_EMPTY;
 	struct err e;
-	(void)arg;
 	if (failure_print_rule(d, &text, &e) == 0)
 		turn_to(d, FAILURE_RULE);
 	else
@@ -22,19 +21,17 @@ void failure_key_rule(struct dash *d, const char *arg)
 	buf_done(&text);
 }
 
-void failure_key_details(struct dash *d, const char *arg)
+void failure_key_details(struct dash *d, const char *)
 {
-	(void)arg;
 	if (failure_explanation(d))
 		turn_to(d, FAILURE_DETAILS);
 	else
 		dash_say(d, true, "this run's file has no further details");
 }
 
-void failure_key_shrink(struct dash *d, const char *arg)
+void failure_key_shrink(struct dash *d, const char *)
 {
 	struct err e = { "shrinking needs a terminal" };
-	(void)arg;
 	if (!failure_is_open(d))
 		dash_say(d, true, "only a failed test can be shrunk");
 	else if (!d->verbs.shrink || d->verbs.shrink(d->verbs.ctx, d, &e) != 0)

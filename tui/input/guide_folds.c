@@ -57,9 +57,8 @@ void guide_folds_set(struct dash *d, bool open)
 	d->scroll = line > least ? line : least;
 }
 
-void guide_folds_key(struct dash *d, const char *arg)
+void guide_folds_key(struct dash *d, const char *)
 {
-	(void)arg;
 	bool exists;
 	if (shows_results(d)) {
 		lesson_turn_to(d, PAGE_PART);

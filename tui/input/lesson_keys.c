@@ -36,10 +36,9 @@ static int run_editor(struct dash *d, struct err *e)
 	return study_edit(&d->lesson->study, e);
 }
 
-void lesson_key_edit(struct dash *d, const char *arg)
+void lesson_key_edit(struct dash *d, const char *)
 {
 	const struct lesson *l = d->lesson;
-	(void)arg;
 	if (l->page == PAGE_PART && l->due >= 0 && lesson_step_is_open(l, l->step))
 		lesson_turn_to_step(d, l->step); /* for an editor that opens in another window */
 	lend_terminal(d, run_editor);
@@ -64,23 +63,20 @@ static int run_shell(struct dash *d, struct err *e)
 	return study_shell(&l->study, &note, e);
 }
 
-void lesson_key_shell(struct dash *d, const char *arg)
+void lesson_key_shell(struct dash *d, const char *)
 {
-	(void)arg;
 	lend_terminal(d, run_shell);
 	d->guide_w = 0; /* challenge mode may have changed */
 }
 
-void lesson_key_run(struct dash *d, const char *arg)
+void lesson_key_run(struct dash *d, const char *)
 {
-	(void)arg;
 	study_run(&d->lesson->study);
 	lesson_tick(d);
 }
 
-void lesson_key_full_run(struct dash *d, const char *arg)
+void lesson_key_full_run(struct dash *d, const char *)
 {
-	(void)arg;
 	study_run_full(&d->lesson->study);
 	lesson_tick(d);
 }
@@ -101,10 +97,9 @@ static int step_asked_for(const struct lesson *l)
 	return l->due < 0 || l->steps.step[l->step].last == l->due ? l->step : l->reached;
 }
 
-void lesson_key_step(struct dash *d, const char *arg)
+void lesson_key_step(struct dash *d, const char *)
 {
 	struct err e;
-	(void)arg;
 	if (!has_steps(d))
 		return;
 	lesson_turn_to_step(d, step_asked_for(d->lesson));
@@ -112,11 +107,10 @@ void lesson_key_step(struct dash *d, const char *arg)
 		dash_say(d, true, "the step is open only for now: %s", e.text);
 }
 
-void lesson_key_all_steps(struct dash *d, const char *arg)
+void lesson_key_all_steps(struct dash *d, const char *)
 {
 	struct lesson *l = d->lesson;
 	struct err e;
-	(void)arg;
 	if (!has_steps(d))
 		return;
 	struct choice c = road_read_choice(&l->study.w);
@@ -129,11 +123,10 @@ void lesson_key_all_steps(struct dash *d, const char *arg)
 			"From stage 3 on, a step stays closed until you open it with w.");
 }
 
-void lesson_key_short_route(struct dash *d, const char *arg)
+void lesson_key_short_route(struct dash *d, const char *)
 {
 	struct study *s = &d->lesson->study;
 	struct err e = { "to choose or leave the short route now, run `dlab next --route short|whole`" };
-	(void)arg;
 	if (!d->home.next.road.offers_short_route || road_choose_route(&s->w, true, &e) != 0) {
 		dash_say(d, true, "%s", e.text);
 		return;
@@ -158,23 +151,20 @@ static void move_step(struct dash *d, int by)
 		lesson_turn_to_step(d, step);
 }
 
-void lesson_key_previous_step(struct dash *d, const char *arg)
+void lesson_key_previous_step(struct dash *d, const char *)
 {
-	(void)arg;
 	move_step(d, -1);
 }
 
-void lesson_key_next_step(struct dash *d, const char *arg)
+void lesson_key_next_step(struct dash *d, const char *)
 {
-	(void)arg;
 	move_step(d, 1);
 }
 
-void lesson_key_hint(struct dash *d, const char *arg)
+void lesson_key_hint(struct dash *d, const char *)
 {
 	struct lesson *l = d->lesson;
 	struct err e;
-	(void)arg;
 	l->hint.n = 0;
 	if (hint_reveal(&l->study.w, l->study.lab, study_open_test(&l->study), &l->hint, &e) != 0) {
 		dash_say(d, true, "%s", e.text);
@@ -201,11 +191,10 @@ static int find_answer(struct dash *d, int from, uint64_t *bit)
 }
 
 /* An answer is revealed only if its question is on the screen. */
-void lesson_key_answer(struct dash *d, const char *arg)
+void lesson_key_answer(struct dash *d, const char *)
 {
 	struct lesson *l = d->lesson;
 	uint64_t bit = 0;
-	(void)arg;
 	if (l->page != PAGE_PART && l->page != PAGE_WHOLE) {
 		lesson_turn_to(d, PAGE_PART);
 		return;
@@ -232,11 +221,10 @@ static const char *run_to_open(const struct dash *d)
 	return s->state == STUDY_IDLE ? d->home.failure.run : s->state == STUDY_PASSED ? s->passed_run : s->failed_run;
 }
 
-void lesson_key_failure(struct dash *d, const char *arg)
+void lesson_key_failure(struct dash *d, const char *)
 {
 	const char *run = run_to_open(d);
 	struct err e = { "there is no failed run to open" };
-	(void)arg;
 	if (!run || !*run || !d->verbs.open || d->verbs.open(d->verbs.ctx, d, run, &e) != 0)
 		dash_say(d, true, "%s", e.text);
 	else if (d->lesson->study.state == STUDY_PASSED)
@@ -244,11 +232,10 @@ void lesson_key_failure(struct dash *d, const char *arg)
 }
 
 /* The next part is not tested, since its code is not written yet. */
-void lesson_key_move_on(struct dash *d, const char *arg)
+void lesson_key_move_on(struct dash *d, const char *)
 {
 	struct study *s = &d->lesson->study;
 	bool may_leave = s->state == STUDY_IDLE || (s->state == STUDY_RUNNING && s->mode == TEST_ALL);
-	(void)arg;
 	if (d->lesson->page == PAGE_RECAP) {
 		lesson_turn_to(d, d->lesson->tab);
 	} else if (s->state != STUDY_PASSED && (!may_leave || study_open_test(s))) {
@@ -273,15 +260,13 @@ static void step_part(struct dash *d, int by)
 	lesson_tick(d);
 }
 
-void lesson_key_previous_part(struct dash *d, const char *arg)
+void lesson_key_previous_part(struct dash *d, const char *)
 {
-	(void)arg;
 	step_part(d, -1);
 }
 
-void lesson_key_next_part(struct dash *d, const char *arg)
+void lesson_key_next_part(struct dash *d, const char *)
 {
-	(void)arg;
 	step_part(d, 1);
 }
 
@@ -291,15 +276,13 @@ static enum lesson_page tab_beside(const struct lesson *l, int by)
 	return (enum lesson_page)(tab == PAGE_STEP && !l->steps.n ? tab + by : tab);
 }
 
-void lesson_key_next_tab(struct dash *d, const char *arg)
+void lesson_key_next_tab(struct dash *d, const char *)
 {
-	(void)arg;
 	lesson_turn_to(d, tab_beside(d->lesson, 1));
 }
 
-void lesson_key_previous_tab(struct dash *d, const char *arg)
+void lesson_key_previous_tab(struct dash *d, const char *)
 {
-	(void)arg;
 	lesson_turn_to(d, tab_beside(d->lesson, -1));
 }
 
@@ -309,9 +292,8 @@ static void toggle_page(struct dash *d, enum lesson_page page, const char *messa
 	dash_say(d, false, "%s", d->lesson->page == page ? message : "");
 }
 
-void lesson_key_whole(struct dash *d, const char *arg)
+void lesson_key_whole(struct dash *d, const char *)
 {
-	(void)arg;
 	d->lesson->scroll[PAGE_DETAILS] = 0;
 	if (lesson_shows_results(d->lesson))
 		toggle_page(d, PAGE_DETAILS, "This is the whole result, with all tests. v returns to its summary.");
@@ -319,15 +301,13 @@ void lesson_key_whole(struct dash *d, const char *arg)
 		toggle_page(d, PAGE_WHOLE, "This is the whole lesson. v returns to your part.");
 }
 
-void lesson_key_protocol(struct dash *d, const char *arg)
+void lesson_key_protocol(struct dash *d, const char *)
 {
-	(void)arg;
 	toggle_page(d, PAGE_PROTOCOL, LESSON_PROTOCOL ". p returns to your part.");
 }
 
-void lesson_key_use_it(struct dash *d, const char *arg)
+void lesson_key_use_it(struct dash *d, const char *)
 {
-	(void)arg;
 	toggle_page(d, PAGE_USE_IT, "! opens a shell for these commands. u returns to your part.");
 }
 
@@ -358,18 +338,16 @@ static int run_quiz(struct dash *d, struct err *e)
 	return status == 0 ? 0 : err_set(e, "the quiz was not completed");
 }
 
-void lesson_key_quiz(struct dash *d, const char *arg)
+void lesson_key_quiz(struct dash *d, const char *)
 {
-	(void)arg;
 	if (lesson_quiz_lab(d))
 		lend_terminal(d, run_quiz);
 	else
 		dash_say(d, false, "A quiz needs a finished lab, from exactly-once on.");
 }
 
-void lesson_key_sdk(struct dash *d, const char *arg)
+void lesson_key_sdk(struct dash *d, const char *)
 {
-	(void)arg;
 	toggle_page(d, PAGE_SDK, "The SDK's reference. s returns to your part.");
 }
 
@@ -384,13 +362,12 @@ static void show_rule(struct dash *d, const struct lesson_rule *rule)
 		l->page == PAGE_WHOLE ? " v returns to your part." : "");
 }
 
-void lesson_key_rule(struct dash *d, const char *arg)
+void lesson_key_rule(struct dash *d, const char *)
 {
 	struct lesson *l = d->lesson;
 	struct lesson_view view = lesson_view_here();
 	struct buf source = BUF_EMPTY;
 	struct lesson_rule rule;
-	(void)arg;
 	if (lesson_cited_rule(l) && lesson_source(l->lab, &view, &source, &(struct err){ "" }) == 0 &&
 		lesson_rule_find(buf_as_slice(&source), lesson_cited_rule(l), &rule))
 		show_rule(d, &rule);

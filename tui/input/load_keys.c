@@ -38,9 +38,8 @@ static void set_size(struct dash *d, const struct current_load *load, int size)
 	buf_done(&line);
 }
 
-void load_key_more(struct dash *d, const char *arg)
+void load_key_more(struct dash *d, const char *)
 {
-	(void)arg;
 	struct current_load load = current_load(d);
 	int most = load.is_rate ? LOAD_RATE_MAX : LOAD_CLIENTS_MAX;
 	if (load.size >= most)
@@ -49,9 +48,8 @@ void load_key_more(struct dash *d, const char *arg)
 		set_size(d, &load, int_min(int_max(2 * load.size, 1), most));
 }
 
-void load_key_fewer(struct dash *d, const char *arg)
+void load_key_fewer(struct dash *d, const char *)
 {
-	(void)arg;
 	struct current_load load = current_load(d);
 	if (!survey_load_at(&d->survey, d->at))
 		dash_say(d, true, "no change: the load is off; ) starts it with one client");

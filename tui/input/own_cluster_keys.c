@@ -26,7 +26,7 @@ static char *word_of_part(const struct study *s)
 	return NULL;
 }
 
-void own_cluster_key_start(struct dash *d, const char *arg)
+void own_cluster_key_start(struct dash *d, const char *)
 {
 	struct lesson *l = d->lesson;
 	const struct experiment *x = &l->experiment;
@@ -34,7 +34,6 @@ void own_cluster_key_start(struct dash *d, const char *arg)
 	const char *words[WORDS_MAX] = { l->lab->id, "--fabric=sim" };
 	char *part = word_of_part(&l->study);
 	size_t n = 2;
-	(void)arg;
 	add_option(words, &n, "--test", x->test && catalogue_test(l->lab, x->test) ? x->test : part);
 	add_option(words, &n, "--nodes", x->nodes);
 	add_option(words, &n, "--latency", x->latency);
@@ -97,9 +96,8 @@ bool own_cluster_set_up(struct dash *d)
 }
 
 /* An action that is still playing ends first, so that the experiment does not depend on the learner's timing. */
-void own_cluster_key_act(struct dash *d, const char *arg)
+void own_cluster_key_act(struct dash *d, const char *)
 {
-	(void)arg;
 	if (!own_cluster_can_act(d) || d->lesson->cluster.state != OWN_CLUSTER_RUNNING) {
 		dash_say(d, true, "no experiment has an action left; c starts one on the lesson screen");
 		return;

@@ -90,11 +90,10 @@ static void edit_own_code(struct dash *d)
 	json_decref(places);
 }
 
-void source_key_edit(struct dash *d, const char *arg)
+void source_key_edit(struct dash *d, const char *)
 {
 	struct stack_frame place;
 	struct err e;
-	(void)arg;
 	if (d->code) {
 		edit_own_code(d);
 		return;

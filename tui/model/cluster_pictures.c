@@ -128,9 +128,8 @@ static bool has_run(struct dash *d)
 	return d->source != NULL;
 }
 
-void cluster_next_picture(struct dash *d, const char *arg)
+void cluster_next_picture(struct dash *d, const char *)
 {
-	(void)arg;
 	if (!has_run(d))
 		return;
 	struct cluster_pictures list = cluster_pictures(d);
@@ -139,9 +138,8 @@ void cluster_next_picture(struct dash *d, const char *arg)
 	d->picture = (int)(list.shown + 1 < list.n ? list.picture[list.shown + 1] : CLUSTER_FIRST);
 }
 
-void cluster_toggle_board(struct dash *d, const char *arg)
+void cluster_toggle_board(struct dash *d, const char *)
 {
-	(void)arg;
 	if (!has_run(d))
 		return;
 	d->picture = d->picture == CLUSTER_BOARD ? CLUSTER_FIRST : CLUSTER_BOARD;

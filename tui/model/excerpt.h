@@ -9,7 +9,7 @@
 
 enum { EXCERPT_EVENTS = 4096, EXCERPT_LABEL = PACKET_LABEL_SIZE, EXCERPT_TONES = 32 };
 
-enum excerpt_kind {
+enum excerpt_kind : uint8_t {
 	EXCERPT_MESSAGE, /* between nodes or services */
 	EXCERPT_ARRIVAL, /* of the message `sent` */
 	EXCERPT_CELL,    /* a cell or a state report whose label has changed */
@@ -20,7 +20,7 @@ enum excerpt_kind {
 	EXCERPT_COMMAND  /* any other command; it has no label */
 };
 
-enum message_fate { MESSAGE_FLYING, MESSAGE_DELIVERED, MESSAGE_LOST };
+enum message_fate : uint8_t { MESSAGE_FLYING, MESSAGE_DELIVERED, MESSAGE_LOST };
 
 struct excerpt_entry {
 	char label[EXCERPT_LABEL];
@@ -32,8 +32,8 @@ struct excerpt_entry {
 	uint32_t request;     /* CLIENT: the event of the request that it answers, or 0 */
 	uint32_t ports;       /* of a server's message, as in its packet_message */
 	int16_t src, dst;     /* an entry about one node has it in both */
-	uint8_t kind;         /* enum excerpt_kind */
-	uint8_t fate;         /* enum message_fate */
+	enum excerpt_kind kind;
+	enum message_fate fate;
 	uint8_t life;         /* LIFE: enum life, from now on */
 	uint8_t tone;         /* the same for equal labels of messages and equal tones of cells; 0: none */
 	bool altered;         /* by a Byzantine node */

@@ -31,7 +31,7 @@ struct measurement {
 	size_t n, cap;
 };
 
-int measure_validate(const char *measure, struct err *);
+[[nodiscard]] int measure_validate(const char *measure, struct err *);
 /* Action i lasts from bounds_ns[i] to bounds_ns[i + 1]. The result is in the arena. */
 struct measurement measure_run(struct arena *, struct source *, const struct experiment_check *,
 	const int64_t *bounds_ns);
@@ -65,7 +65,7 @@ struct experiment {
 };
 
 /* A missing file or part is no error, and leaves `text` NULL. Call experiment_done in any case. */
-int experiment_read(struct experiment *, const struct lab *, const struct part *, struct err *);
+[[nodiscard]] int experiment_read(struct experiment *, const struct lab *, const struct part *, struct err *);
 void experiment_done(struct experiment *);
 
 /* --- experiment_result.c: what the checks of an experiment have found in the learner's run.

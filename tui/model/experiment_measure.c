@@ -88,9 +88,8 @@ static void keep_message(void *query, const struct lanes *lanes, const struct ev
 		keep(q, e);
 }
 
-static void keep_report(void *query, const struct lanes *lanes, const struct event *e)
+static void keep_report(void *query, const struct lanes *, const struct event *e)
 {
-	(void)lanes;
 	if (event_is_report(e->kind) || e->kind == EVENT_EXIT)
 		keep(query, e);
 }

@@ -52,9 +52,8 @@ static void run_checks(struct experiment_result *r, const struct experiment *x, 
 	arena_done(&arena);
 }
 
-static void count_command(void *count, const struct lanes *lanes, const struct event *e)
+static void count_command(void *count, const struct lanes *, const struct event *e)
 {
-	(void)lanes;
 	*(size_t *)count += run_command_of(e).s != NULL;
 }
 
@@ -104,10 +103,9 @@ struct field_search {
 	json_t *value;
 };
 
-static void find_field(void *search, const struct lanes *lanes, const struct event *reply)
+static void find_field(void *search, const struct lanes *, const struct event *reply)
 {
 	struct field_search *f = search;
-	(void)lanes;
 	if (!f->value && field_value(reply->text, f->name).s)
 		f->value = field_document(field_value(reply->text, f->name));
 }

@@ -28,7 +28,7 @@ const json_t *failure_explanation(const struct dash *);
 /* The number of the lesson's rule, or 0. */
 int failure_rule(const struct dash *);
 /* Appends that rule as Markdown. 0, or -1 and an error. */
-int failure_print_rule(const struct dash *, struct buf *, struct err *);
+[[nodiscard]] int failure_print_rule(const struct dash *, struct buf *, struct err *);
 
 /* The lab's picture at the failure, and the index of its table that has all of the claims in the subject's column.
  * NULL if there is no such table. Borrowed until the next chart_index_at. */

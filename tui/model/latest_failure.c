@@ -54,9 +54,8 @@ static void copy_meta(char *to, size_t cap, struct store_run *run, const char *k
 		shorten_copy(to, cap, value);
 }
 
-static void add_advice(void *b, const char *label, const char *text)
+static void add_advice(void *b, const char *, const char *text)
 {
-	(void)label;
 	buf_printf(b, "%s%s", ((struct buf *)b)->n ? "; " : "", text);
 }
 

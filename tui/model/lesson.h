@@ -87,7 +87,7 @@ static inline bool lesson_shows_results(const struct lesson *l)
 struct slice lesson_speed_section(const struct lesson *);
 
 /* Shows a lab's current part; with NULL, that of `dlab next`. Runs nothing. An error outside a workspace. */
-int lesson_open(struct dash *, const struct lab *, struct err *);
+[[nodiscard]] int lesson_open(struct dash *, const struct lab *, struct err *);
 void lesson_free(struct lesson *);
 /* Returns to the lesson from another screen. */
 void lesson_show(struct dash *);
@@ -126,7 +126,7 @@ int lesson_cited_rule(const struct lesson *);
 void lesson_read_opened(struct lesson *);
 bool lesson_step_is_open(const struct lesson *, int step);
 /* An error if that cannot be remembered. The step is open even then. */
-int lesson_open_step(struct lesson *, int step, struct err *);
+[[nodiscard]] int lesson_open_step(struct lesson *, int step, struct err *);
 /* Makes `shown` from `source`. */
 void lesson_remove_closed_steps(struct lesson *);
 

@@ -32,7 +32,7 @@ void lesson_recap_if_due(struct dash *d)
 	if (tested <= 0 || tested > due || c.recap_s > due)
 		return;
 	c.recap_s = now;
-	choice_write(w, &c, &ignored);
+	(void)choice_write(w, &c, &ignored);
 	d->lesson->days_away = (int)((now - tested) / DAY_S);
 	*d->message = '\0';
 	lesson_turn_to(d, PAGE_RECAP);

@@ -97,10 +97,9 @@ int own_code_allow(struct dash *d, const char *commands, struct err *e)
 	return is_held ? own_code_need_current(d, "a restart", e) : 0;
 }
 
-void own_code_key_repeat(struct dash *d, const char *arg)
+void own_code_key_repeat(struct dash *d, const char *)
 {
 	struct err e;
-	(void)arg;
 	own_code_poll(d, true);
 	if (!d->code)
 		dash_say(d, true, "only a live run of your own node can be repeated");

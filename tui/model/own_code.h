@@ -46,9 +46,9 @@ void own_code_free(struct own_code *);
 /* True if there was a save. */
 bool own_code_poll(struct dash *, bool thorough);
 /* -1 and an error if the code has changed. `what` would start nodes: "undo". */
-int own_code_need_current(struct dash *, const char *what, struct err *);
+[[nodiscard]] int own_code_need_current(struct dash *, const char *what, struct err *);
 /* The same for commands, one on each line. */
-int own_code_allow(struct dash *, const char *commands, struct err *);
+[[nodiscard]] int own_code_allow(struct dash *, const char *commands, struct err *);
 /* Records a command that is sent at the playhead. */
 void own_code_add_action(struct dash *, const char *line);
 /* The commands between these two calls are one action. */

@@ -51,17 +51,15 @@ static bool need_sharing(struct dash *d)
 	return sharing_is_on(d);
 }
 
-void sharing_key_address(struct dash *d, const char *arg)
+void sharing_key_address(struct dash *d, const char *)
 {
-	(void)arg;
 	if (need_sharing(d))
 		is_address_hidden = false;
 }
 
-void sharing_key_new_address(struct dash *d, const char *arg)
+void sharing_key_new_address(struct dash *d, const char *)
 {
 	struct err e;
-	(void)arg;
 	if (!need_sharing(d))
 		return;
 	if (d->verbs.send(d->verbs.ctx, SHARING_RENEW, &e) == 0)

@@ -8,7 +8,7 @@
 #include "trace/event_types.h"
 
 enum { FLIGHT_MAX_S = 60, FLIGHTS_MIN = 16 };
-#define TIMER_MAX_MS INT64_C(1000000000000)
+constexpr int64_t TIMER_MAX_MS = INT64_C(1000000000000);
 
 void traffic_init(struct cluster_traffic *t, int nodes)
 {

@@ -14,12 +14,14 @@
  * the same `target` are its queries, and the `contacts` in their replies are what it learns. One lookup is followed at
  * a time. */
 
-enum contact_state { CONTACT_UNUSED, CONTACT_LEARNED, CONTACT_ASKED, CONTACT_REPLIED, CONTACT_FOUND, CONTACT_STORE };
+enum contact_state : uint8_t {
+	CONTACT_UNUSED, CONTACT_LEARNED, CONTACT_ASKED, CONTACT_REPLIED, CONTACT_FOUND, CONTACT_STORE
+};
 
 struct lookup_contact {
 	int32_t id;      /* -1: it has not joined */
 	uint32_t query;  /* the seq of the first query that it was sent */
-	uint8_t state;   /* enum contact_state */
+	enum contact_state state;
 	int8_t via;      /* the node whose reply named it before it was asked; -1: none */
 };
 

@@ -7,7 +7,7 @@
 
 enum { SNAPSHOT_BYTES_MAX = 4 << 20 };
 
-#define WORK_STATE_KINDS (WORK_METER_KINDS | UINT64_C(1) << EVENT_CALL)
+constexpr uint64_t WORK_STATE_KINDS = WORK_METER_KINDS | UINT64_C(1) << EVENT_CALL;
 
 static size_t state_bytes(const struct lanes *lanes)
 {

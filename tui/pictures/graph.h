@@ -16,7 +16,7 @@ enum graph_layout {
 };
 
 /* Clockwise, so that `direction ^ 2` is the opposite. */
-enum compass { EAST, SOUTH, WEST, NORTH, COMPASS_POINTS };
+enum compass : uint8_t { EAST, SOUTH, WEST, NORTH, COMPASS_POINTS };
 
 struct graph_vertex {
 	const struct drawing_item *item; /* borrowed */
@@ -33,7 +33,7 @@ struct graph_vertex {
 /* A cell of an edge's path. */
 struct graph_step {
 	int16_t x, y;
-	uint8_t in, out; /* enum compass: the direction of travel into the cell, and out of it */
+	enum compass in, out; /* the direction of travel into the cell, and out of it */
 };
 
 struct graph_edge {

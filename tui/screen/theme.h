@@ -23,11 +23,11 @@ struct theme_pair theme_colours(enum theme, int look);
 uint32_t theme_rgb(int colour);
 
 /* Takes "auto", "light" or "dark". 0, or -1 and an error. */
-int theme_choose(const char *name, struct err *);
+[[nodiscard]] int theme_choose(const char *name, struct err *);
 /* The last choice, or else that of THEME_VARIABLE. */
 enum theme theme_chosen(void);
 /* 0, or -1 and an error if the choice is left to THEME_VARIABLE, and that names no theme. */
-int theme_check_variable(struct err *);
+[[nodiscard]] int theme_check_variable(struct err *);
 /* Notes the terminal's background, "rgb:ffff/ffff/dddd". Ignores any other text. */
 void theme_detect(const char *background);
 /* Light or dark: as chosen, or else as detected, or else as COLORFGBG says, or else dark. */

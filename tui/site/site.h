@@ -47,7 +47,7 @@ struct site {
 /* --- site_pages.c: what there is --- */
 
 /* Lists the pages. Call site_close also after an error. */
-int site_open(struct site *, bool challenge, bool demos, struct err *);
+[[nodiscard]] int site_open(struct site *, bool challenge, bool demos, struct err *);
 void site_close(struct site *);
 /* Takes over the text. */
 void site_add_file(struct site *, const char *name, struct buf *text);
@@ -68,28 +68,28 @@ void site_markup(struct site *, const struct site_page *, struct slice markdown,
 
 extern const char *const site_style; /* CSS */
 /* Adds the file of every page, the roadmap, the lists of demos and manual pages, and the search. */
-int site_build_pages(struct site *, struct err *);
+[[nodiscard]] int site_build_pages(struct site *, struct err *);
 /* The HTML that leads from a demo's page to its lesson and to the rest of the site, in the arena. */
 const char *site_demo_links(struct site *, const struct scenario *);
 
 /* --- site_demos.c --- */
 
 /* Plays each demo, or reads its recording, and adds its page. */
-int site_build_demos(struct site *, struct err *);
+[[nodiscard]] int site_build_demos(struct site *, struct err *);
 
 /* --- site_portfolio.c --- */
 
 /* Tests the workspace's labs, and adds index.html and a page for each lab that passes. It needs only the arena.
  * Returns how many labs do not pass although they are finished or in the folder's portfolio; or -1 and an error. */
 struct workspace;
-int site_build_portfolio(struct site *, struct workspace *, const char *folder, int jobs, struct err *);
+[[nodiscard]] int site_build_portfolio(struct site *, struct workspace *, const char *folder, int jobs, struct err *);
 
 /* --- site_folder.c --- */
 
 /* 0 if the folder is missing, empty or holds an earlier site. Otherwise -1 and an error. */
-int site_check_folder(const char *folder, struct err *);
+[[nodiscard]] int site_check_folder(const char *folder, struct err *);
 /* Writes the files, and removes those that only the earlier site had. Other files in the folder are kept. */
-int site_write(const struct site *, const char *folder, struct err *);
+[[nodiscard]] int site_write(const struct site *, const char *folder, struct err *);
 
 /* --- site_code.c: the code spans and code blocks of a page, in each language of the site's switch --- */
 enum { SITE_LANGUAGES = 6, SITE_MARKDOWN_FLAGS = MD_FLAG_TABLES | MD_FLAG_NOHTML };

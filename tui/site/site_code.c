@@ -5,29 +5,25 @@
 
 const char *const site_languages[SITE_LANGUAGES] = { "python", "go", "c", "javascript", "java", "rust" };
 
-static int ignore_block(MD_BLOCKTYPE type, void *detail, void *ctx)
+static int ignore_block(MD_BLOCKTYPE, void *, void *)
 {
-	(void)type, (void)detail, (void)ctx;
 	return 0;
 }
 
-static int ignore_span(MD_SPANTYPE type, void *detail, void *ctx)
+static int ignore_span(MD_SPANTYPE, void *, void *)
 {
-	(void)type, (void)detail, (void)ctx;
 	return 0;
 }
 
-static int end_block(MD_BLOCKTYPE type, void *detail, void *pieces)
+static int end_block(MD_BLOCKTYPE type, void *, void *pieces)
 {
-	(void)detail;
 	if (type == MD_BLOCK_CODE)
 		buf_char(pieces, '\0');
 	return 0;
 }
 
-static int end_span(MD_SPANTYPE type, void *detail, void *pieces)
+static int end_span(MD_SPANTYPE type, void *, void *pieces)
 {
-	(void)detail;
 	if (type == MD_SPAN_CODE)
 		buf_char(pieces, '\0');
 	return 0;

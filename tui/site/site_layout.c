@@ -12,14 +12,23 @@
 #include "learner/lessons/lesson_view.h"
 #include "learner/lessons/manual.h"
 #include "site.h"
-#include "website.h"
+
+static const unsigned char website_html[] = {
+#embed "website.html" suffix(, 0)
+};
+static const unsigned char website_css[] = {
+#embed "website.css" suffix(, 0)
+};
+static const unsigned char website_js[] = {
+#embed "website.js" suffix(, 0)
+};
 
 #define FRONT_DEMO "split-brain"
 #define FRONT_STEPS "loop-4-6" /* from the two leaders to the healed partition */
 
 enum { MARKDOWN_MAX = 1 << 20 };
 
-const char *const site_style = website_css;
+const char *const site_style = (const char *)website_css;
 
 static void begin_page(struct buf *b, const char *title)
 {
@@ -27,7 +36,7 @@ static void begin_page(struct buf *b, const char *title)
 		"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>");
 	export_add_text(b, title);
 	buf_printf(b, " - dlab</title>\n<link rel=\"stylesheet\" href=\"website.css\">\n"
-		"<script src=\"website.js\" defer></script>\n</head>\n<body>\n%s", website_html);
+		"<script src=\"website.js\" defer></script>\n</head>\n<body>\n%s", (const char *)website_html);
 }
 
 static void end_page(struct site *s, const char *file, struct buf *b)
@@ -339,7 +348,7 @@ int site_build_pages(struct site *s, struct err *e)
 	build_manual_list(s);
 	build_demo_list(s);
 	build_search(s);
-	add_asset(s, "website.css", website_css);
-	add_asset(s, "website.js", website_js);
+	add_asset(s, "website.css", (const char *)website_css);
+	add_asset(s, "website.js", (const char *)website_js);
 	return 0;
 }

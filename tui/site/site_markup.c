@@ -284,10 +284,9 @@ static int enter_span(MD_SPANTYPE type, void *detail, void *ctx)
 	return 0;
 }
 
-static int leave_span(MD_SPANTYPE type, void *detail, void *ctx)
+static int leave_span(MD_SPANTYPE type, void *, void *ctx)
 {
 	struct markup *m = ctx;
-	(void)detail;
 	if (type == MD_SPAN_EM) {
 		buf_str(m->html, "</em>");
 	} else if (type == MD_SPAN_STRONG) {

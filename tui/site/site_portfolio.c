@@ -50,11 +50,10 @@ struct portfolio {
 };
 
 /* A partition, loss or duplication counts only if it has hit a message. */
-static void note_faults(void *faults, const struct trace *t, const struct history *history)
+static void note_faults(void *faults, const struct trace *t, const struct history *)
 {
 	uint64_t seen = 0, injected = 0;
 	struct fault f[2];
-	(void)history;
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (event_is_scripting(e) || event_is_probe(e))

@@ -36,7 +36,7 @@ static struct canvas canvas_of(struct dash *d, struct grid *g, struct rect r, in
 	struct canvas c = { d, g, { .plot = d->survey.plot, .from_ns = from_ns, .to_ns = to_ns > from_ns ? to_ns : now_ns,
 		.now_ns = now_ns, .columns = r.w - NAME_W }, r.x + NAME_W };
 	if (is_read && source_finished(d->source))
-		plot_read_history(d->survey.plot, source_run(d->source), &(struct err){ "" });
+		(void)plot_read_history(d->survey.plot, source_run(d->source), &(struct err){ "" });
 	plot_window_init(&c.w);
 	return c;
 }

@@ -103,11 +103,7 @@ static const struct export_format *format_for(const struct options *o, struct st
 	bool selects = ask->windowed || ask->nodes.n || ask->types.n || ask->most;
 	if (strcmp(o->format->name, "html") != 0 || selects || store_meta_get(run, DEMO_SCRIPT_KEY).n == 0)
 		return o->format;
-#ifdef DLAB_TUI
 	return &export_demo_page;
-#else
-	return o->format;
-#endif
 }
 
 static int export_file(const struct options *o, struct store_run *run, struct err *e)

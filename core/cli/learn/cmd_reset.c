@@ -144,7 +144,7 @@ static void switch_hints(const struct reset *r, const char *arriving)
 	else if (json_get(hints, arriving))
 		json_object_set(hints, r->lab->id, json_get(hints, arriving));
 	if (json_object_size(hints) && hint_memory_check(&r->w, hints, &ignored) == 0)
-		hint_memory_write(&r->w, hints, &ignored);
+		(void)hint_memory_write(&r->w, hints, &ignored);
 	json_decref(hints);
 }
 

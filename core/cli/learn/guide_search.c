@@ -149,7 +149,7 @@ static bool index_manual(struct section_index *x, const struct language *languag
 		p.has_entries = word_in(p.name, MANUAL_PAGES_WITH_ENTRIES);
 		p.weight = p.has_entries ? LESSON_WEIGHT : MANUAL_WEIGHT;
 		if (strcmp(p.name, "sdk") == 0)
-			sdk_reference_read(language, &p.text, e);
+			(void)sdk_reference_read(language, &p.text, e);
 		else
 			guide_page(p.name, &p.text, e);
 		any |= index_page(x, &p);
@@ -173,8 +173,8 @@ static bool index_lessons(struct section_index *x, const struct lesson_view *vie
 		if (course_omits(*l))
 			continue;
 		struct searched_page p = { .name = (*l)->id, .lab = catalogue_lab((*l)->id), .weight = LESSON_WEIGHT };
-		lesson_for_terminal(p.lab, view, &p.folded, e);
-		lesson_for_terminal(p.lab, &full, &p.text, e);
+		(void)lesson_for_terminal(p.lab, view, &p.folded, e);
+		(void)lesson_for_terminal(p.lab, &full, &p.text, e);
 		any |= index_page(x, &p);
 	}
 	return any;

@@ -10,6 +10,6 @@
 
 /* Appends the best sections, each with the command that shows it, its headings and an excerpt. Some may lack a word.
  * Returns 1 if a section has all the words, 0 if none has, or -1 and an error. */
-int guide_search(const char *query, const struct style *, struct buf *, struct err *);
+[[nodiscard]] int guide_search(const char *query, const struct style *, struct buf *, struct err *);
 
 #endif

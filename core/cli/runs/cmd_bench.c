@@ -445,7 +445,7 @@ static bool can_write(const char *path, struct err *e)
 	struct output_file trial;
 	if (output_file_open(&trial, path, e) != 0)
 		return false;
-	output_file_close(&trial, false, e);
+	(void)output_file_close(&trial, false, e);
 	return true;
 }
 

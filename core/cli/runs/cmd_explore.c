@@ -183,20 +183,18 @@ static int write_json(const struct exploration *x, json_t *search, int status)
 
 /* --- one schedule --- */
 
-static void make_single_job(const void *ctx, size_t i, struct job *j)
+static void make_single_job(const void *ctx, size_t, struct job *j)
 {
 	const struct exploration *x = ctx;
-	(void)i;
 	explorer_make_job(&x->explorer, x->options->schedule, j);
 }
 
-static bool single_job_ended(void *ctx, size_t i, struct job *j)
+static bool single_job_ended(void *ctx, size_t, struct job *j)
 {
 	struct exploration *x = ctx;
 	const char *missed = json_get_string(j->result.exploration, "missed", NULL);
 	bool warns = missed && j->result.verdict == VERDICT_PASS;
 	char *fault = warns ? xstrdup(missed) : NULL;
-	(void)i;
 	add_to_report(x, j);
 	report_lab_head(x->out, &x->style, &x->report);
 	report_test_line(x->out, &x->style, &x->report, &x->result);

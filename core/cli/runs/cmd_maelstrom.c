@@ -98,11 +98,10 @@ static bool is_logged(const struct maelstrom_command *c, int kind)
 		(c->log_receipts && (kind == EVENT_RECV || with_client));
 }
 
-static void print_logs(void *ctx, const struct trace *t, const struct history *h)
+static void print_logs(void *ctx, const struct trace *t, const struct history *)
 {
 	const struct lanes *lanes = trace_lanes(t);
 	struct buf line = BUF_EMPTY;
-	(void)h;
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (!is_logged(ctx, e->kind))
@@ -133,10 +132,9 @@ static void make_job(const void *ctx, size_t i, struct job *j)
 			(unsigned long long)j->spec.seed, skip_is_empty(&s->spec.skip) ? "" : ".skip");
 }
 
-static bool job_ended(void *ctx, size_t i, struct job *j)
+static bool job_ended(void *ctx, size_t, struct job *j)
 {
 	struct session *s = ctx;
-	(void)i;
 	test_report_add(&s->runs_report, j);
 	report_progress(stdout, &s->style, &s->report, &s->runs_report);
 	return !s->runs_report.worst;

@@ -115,7 +115,7 @@ bool node_code_poll(struct node_code *c, bool thorough)
 
 /* --- the build --- */
 
-static _Noreturn void run_build(const struct node_code *c)
+[[noreturn]] static void run_build(const struct node_code *c)
 {
 	struct workspace w; /* dlab.json may be what has changed */
 	struct err e;

@@ -34,7 +34,7 @@ bool is_exercise_copy(char *const *argv);
 bool node_code_poll(struct node_code *, bool thorough);
 
 /* Runs the lab's build command in the background, if there is one. */
-int node_code_start_build(struct node_code *, struct err *);
+[[nodiscard]] int node_code_start_build(struct node_code *, struct err *);
 /* Never waits. After a failure, it appends the build's output. */
 enum node_build { NODE_BUILDING, NODE_BUILT, NODE_BUILD_FAILED } node_code_poll_build(struct node_code *, struct buf *);
 

@@ -53,10 +53,9 @@ static int await_or_interrupt(pid_t build, const sigset_t *signals, struct err *
 	return status;
 }
 
-static int run_at_low_priority(const void *unused, const char *folder, char *const *argv, struct err *e)
+static int run_at_low_priority(const void *, const char *folder, char *const *argv, struct err *e)
 {
 	sigset_t signals, before;
-	(void)unused;
 	sigemptyset(&signals);
 	sigaddset(&signals, SIGTERM);
 	sigprocmask(SIG_BLOCK, &signals, &before);

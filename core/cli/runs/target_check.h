@@ -25,7 +25,7 @@ struct target_check {
 void target_check_init(struct target_check *, const struct bench *);
 /* Call it afterwards. It runs the checks if the node is fast enough, and prints their progress unless `style` is NULL.
  * `jobs` is the number of their workers. -1 and an error if the tests could not be run. */
-int target_check_run(struct target_check *, const struct style *style, int jobs, struct err *);
+[[nodiscard]] int target_check_run(struct target_check *, const struct style *style, int jobs, struct err *);
 /* `after` is the node's command if the user gave one, or NULL. */
 void target_check_print(const struct target_check *, const struct style *, char *const *after);
 /* The caller owns it. */

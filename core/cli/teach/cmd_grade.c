@@ -128,7 +128,7 @@ static int refuse_lab(struct grade_session *s, const char *folder)
 	const struct lab *labs[GRADE_LABS_MAX + 1] = { 0 };
 	struct course *c = course_read(folder, &e);
 	if (c)
-		grade_choose_assignments(c, buf_cstr(&s->o.lab_names), NULL, labs, &e);
+		(void)grade_choose_assignments(c, buf_cstr(&s->o.lab_names), NULL, labs, &e);
 	course_free(c);
 	err_wrap(&e, "%s has results that follow a course", s->o.out);
 	return cmd_world(&e);

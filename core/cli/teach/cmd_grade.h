@@ -24,11 +24,12 @@ bool grade_amends(const struct grade_amendment *);
 /* Begins a run in `l`, and carries it out. Call it inside a transaction, with a term as for ledger_replay. `report`
  * gets a "summary" to print, and what student_remove reports. After an undo, its "labs" are those to export, as keys.
  * Returns 0, or -1 or SEMESTER_BAD_INPUT and an error. */
+[[nodiscard]]
 int grade_amend(struct ledger *l, const struct semester *like, const struct grade_amendment *, json_t *report,
 	struct err *);
 /* Replaces the cached results that no longer count by those that do, and deletes their replays beside the pages. */
-int grade_rebuild_cache(const struct semester *like, struct err *);
-int grade_show_runs(const struct ledger *, struct err *);
+[[nodiscard]] int grade_rebuild_cache(const struct semester *like, struct err *);
+[[nodiscard]] int grade_show_runs(const struct ledger *, struct err *);
 /* Names the interrupted runs that the current one continues. Call it once its entries are open. */
 void grade_show_continued_runs(const struct ledger *);
 
@@ -91,6 +92,7 @@ char *grade_labs_text(const struct grade_options *);
 /* --- cmd_grade_course.c: what `dlab grade --course` and `dlab course package` check before they start --- */
 /* Fills `labs`, which has room for ASSIGNMENTS_MAX, from names that are separated by commas. Without names, it takes
  * `column` (of --assignment; or NULL), or the course's only assignment. Returns their number; -1 and an error. */
+[[nodiscard]]
 int grade_choose_assignments(struct course *, const char *names, const char *column, const struct lab **labs,
 	struct err *);
 /* False if the folder has no course, or if the first of the names is a lab that is not one of its assignments. */
@@ -103,12 +105,12 @@ json_t *grade_course_rubric(struct course *, const char **path, struct err *);
 /* Why the late days in the course's own rubric are probably a mistake; or NULL. */
 const char *grade_late_days_problem(const struct course *, const json_t *rubric);
 /* scenario_trial for the scenario tests of an assignment. */
-int grade_try_scenarios(const struct assignment *, struct err *);
+[[nodiscard]] int grade_try_scenarios(const struct assignment *, struct err *);
 /* Fails if isolated nodes could read the hidden tests in the course's folder or in the output folder. */
-int grade_check_secrecy(const struct course *, const struct grading *, struct err *);
+[[nodiscard]] int grade_check_secrecy(const struct course *, const struct grading *, struct err *);
 /* Makes the dlab processes that test a submission know the course's own labs, and never one of the submission. The
  * course may be NULL. */
-int grade_restrict_labs(const struct course *, struct err *);
+[[nodiscard]] int grade_restrict_labs(const struct course *, struct err *);
 
 /* --- cmd_grade_session.c: one run of `dlab grade`: reads the inputs, updates the gradebook and publishes the
  * results --- */
@@ -137,7 +139,7 @@ struct grade_session {
 };
 
 /* Sets `rubric`, from --rubric, the course or ./grade.json. */
-int grade_read_rubric(struct grade_session *, struct err *);
+[[nodiscard]] int grade_read_rubric(struct grade_session *, struct err *);
 /* Returns the exit status. `continues`: the output folder has earlier runs with the same course. */
 int grade_session_run(struct grade_session *, bool continues);
 
@@ -146,13 +148,13 @@ int grade_session_run(struct grade_session *, bool continues);
  * remembered --- */
 
 /* Does nothing unless --times or --push names an assignment. Fails only if the times cannot be read. */
-int grade_read_canvas(struct grade_session *, struct err *);
+[[nodiscard]] int grade_read_canvas(struct grade_session *, struct err *);
 /* Once the gradebook is open, drops a class list that does not fit it, and adds Canvas's facts to the roster. */
-int grade_check_class_list(struct grade_session *, struct err *);
+[[nodiscard]] int grade_check_class_list(struct grade_session *, struct err *);
 
 /* Reads --roster. Notes in it when the file was saved, and whom its columns from Canvas's gradebook show as excused or
  * not assigned. */
-int grade_read_roster(struct grade_session *, struct err *);
+[[nodiscard]] int grade_read_roster(struct grade_session *, struct err *);
 /* The title of the lab's own column in Canvas's gradebook, as an earlier --assignment gave it; or else its name. */
 const char *grade_own_column(const struct grade_session *, const char *lab);
 
@@ -163,15 +165,17 @@ const char *grade_own_column(const struct grade_session *, const char *lab);
  *     {"course": FOLDER, "labs": those of the last run, "total": BOOL,
  *      "by_labs": {LABS: {"assignment": NAME, "docker": BOOL, "image": IMAGE}}} */
 json_t *grade_recall_options(const char *out, const struct cmd_words *submissions);
-int grade_keep_options(const struct ledger *, json_t *options, struct err *);
+[[nodiscard]] int grade_keep_options(const struct ledger *, json_t *options, struct err *);
 /* Copies the gradebook and its table to a scratch folder, for a run that must change nothing. */
-int grade_copy_gradebook(const char *out, const char *scratch, struct err *);
+[[nodiscard]] int grade_copy_gradebook(const char *out, const char *scratch, struct err *);
 /* Gives the submissions their lasting names (submission_names.c). `labs` has the labs as keys. */
-int grade_name_submissions(const struct ledger *, struct class *, const json_t *labs, struct err *);
+[[nodiscard]] int grade_name_submissions(const struct ledger *, struct class *, const json_t *labs, struct err *);
 /* Opens an entry for each submission and lab. */
+[[nodiscard]]
 int grade_open_entries(const struct ledger *, struct class *, json_t *labs, const struct cmd_words *, bool has_roster,
 	struct err *);
 /* Withdraws those of the other shards again. They were needed so that all shards agree on whom a name means. */
+[[nodiscard]]
 int grade_leave_to_other_shards(const struct ledger *, const struct class *, int part, int parts, struct err *);
 /* The submission in this run's download that a name, ID, login or email means, in the class's arena; or NULL. */
 const char *grade_find_submission(struct semester *, struct class *, const char *name);
@@ -203,7 +207,7 @@ size_t grade_show_findings(const struct export_check *);
 /* Lists the submissions of this run that have no grade, and returns their number. */
 size_t grade_show_problems(const struct class_results *);
 /* Sets the error for such a run, which counts only the submissions that the run is about. Returns -1. */
-int grade_fail_ungraded(const struct semester *, bool dry_run, struct err *);
+[[nodiscard]] int grade_fail_ungraded(const struct semester *, bool dry_run, struct err *);
 void grade_show_lines(const json_t *lines);
 /* See score_changes.h. */
 void grade_show_changes(const json_t *changes, bool dry_run);

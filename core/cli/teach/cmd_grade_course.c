@@ -93,9 +93,9 @@ json_t *grade_lesson_rules(struct course *c, const struct lab *const *labs)
 		struct buf path = BUF_EMPTY, source = BUF_EMPTY;
 		struct err ignored;
 		if (c && course_file(c, arena_printf(&c->arena, "lessons/%s.md", lab->id), &path, &ignored) == 0)
-			markdown_source_read(buf_cstr(&path), LESSON_BYTES, &source, &ignored);
+			(void)markdown_source_read(buf_cstr(&path), LESSON_BYTES, &source, &ignored);
 		else
-			lesson_source(lab, &(struct lesson_view){ 0 }, &source, &ignored);
+			(void)lesson_source(lab, &(struct lesson_view){ 0 }, &source, &ignored);
 		json_object_set_new(rules, (*labs)->id, lesson_rules_as_text(buf_as_slice(&source)));
 		buf_done(&path);
 		buf_done(&source);

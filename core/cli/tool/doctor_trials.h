@@ -5,7 +5,7 @@
 #include "base/base.h"
 
 /* Writes a run file in the folder, and reads it back. */
-int doctor_try_store(const char *folder, struct err *);
+[[nodiscard]] int doctor_try_store(const char *folder, struct err *);
 
 struct language_trial {
 	bool works;        /* a new workspace's first node was built, and answered */
@@ -17,6 +17,6 @@ struct language_trial {
 struct language_trial doctor_try_language(const char *language);
 
 /* Opens and closes the dashboard's terminal. The dashboard defines it, so it is NULL in a dlab without one. */
-int doctor_try_terminal(struct err *) __attribute__((weak));
+[[nodiscard]] int doctor_try_terminal(struct err *) __attribute__((weak));
 
 #endif

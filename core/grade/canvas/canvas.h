@@ -40,7 +40,7 @@ struct canvas_request {
 };
 
 /* `url` is the assignment's address in a browser or in the API. canvas_close is needed after an error too. */
-int canvas_open(struct canvas *, const char *url, const char *token, struct err *);
+[[nodiscard]] int canvas_open(struct canvas *, const char *url, const char *token, struct err *);
 void canvas_close(struct canvas *);
 /* Returns the status. */
 long canvas_send(struct canvas *, struct canvas_request);
@@ -101,7 +101,7 @@ struct canvas_address {
 
 /* Returns CANVAS_REFUSED and an error if the token may not list the submissions; -1 and an error for other failures.
  * canvas_assignment_done is needed in every case. */
-int canvas_assignment_read(struct canvas_assignment *, const char *url, const char *token, struct err *);
+[[nodiscard]] int canvas_assignment_read(struct canvas_assignment *, const char *url, const char *token, struct err *);
 void canvas_assignment_done(struct canvas_assignment *);
 
 /* The students as a roster (roster.h); owned. A token may not be allowed to see all fields. */
@@ -112,6 +112,7 @@ const char *canvas_address_url(struct canvas *, struct canvas_address);
 /* NULL if the list does not have the student. */
 const json_t *canvas_listed_submission(struct canvas_assignment *, struct canvas_address);
 /* Asks Canvas if the list does not have the student. The result is NULL if Canvas does not show them either. */
+[[nodiscard]]
 int canvas_find_submission(struct canvas_assignment *, struct canvas_address, const json_t **, struct err *);
 
 /* The submissions that have the first file of a download's identity (identity.h); NULL if there is none. Canvas gives a
@@ -140,7 +141,7 @@ int canvas_deducts_for_lateness(struct canvas_assignment *);
  * absent --- */
 
 /* For an assignment, submission or group, with the objects in it. -1 and an error that names the field. */
-int canvas_fields_check(const json_t *object, struct err *);
+[[nodiscard]] int canvas_fields_check(const json_t *object, struct err *);
 
 /* --- canvas_times.c: when the files of a Canvas download were submitted, and when they were due.
  *

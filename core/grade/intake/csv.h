@@ -39,7 +39,7 @@ struct csv_column {
 void csv_match_headings(const json_t *row, const struct csv_column *, size_t n, json_t *header);
 /* The header is the row, under any separator, in which `read_header` recognizes the most fields. Converts the text to
  * UTF-8 in place. If there is no such row and no other cause, fails with the error `no_header`. */
-int csv_table_find(struct buf *text, json_t *(*read_header)(const json_t *row), const char *no_header,
+[[nodiscard]] int csv_table_find(struct buf *text, json_t *(*read_header)(const json_t *row), const char *no_header,
 	struct csv_table *, struct err *);
 void csv_table_done(struct csv_table *);
 /* "" if the row has no such cell, or if it holds only a dash or n/a. */
@@ -57,7 +57,7 @@ bool csv_table_is_data(const struct csv_table *, size_t row);
 /* Whether no field has this column. */
 bool csv_table_is_unused(const struct csv_table *, size_t column);
 /* Fails if the header lacks this field, and an unused column's heading looks like a misspelling of it. */
-int csv_table_check_spelling(const struct csv_table *, const char *field, struct err *);
+[[nodiscard]] int csv_table_check_spelling(const struct csv_table *, const char *field, struct err *);
 bool csv_table_has_extra_cells(const struct csv_table *, size_t row);
 /* Owned. Assignments have lowercase names, but spreadsheets capitalize what is typed. */
 json_t *csv_lowercase(const char *text);

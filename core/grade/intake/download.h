@@ -13,6 +13,7 @@ struct download_options {
 };
 
 /* Fills the class, sorted by name. -1 and an error if a path is missing, nothing is found, or two names collide. */
+[[nodiscard]]
 int download_read(struct class *, char *const *paths, int n, const struct download_options *, struct err *);
 
 /* --- loose_files.c: a download in an unknown layout, whose files are named STUDENT, a separator, and the file's own

@@ -24,7 +24,7 @@ struct intake {
 };
 
 /* Fills in->tree, and extracts nested archives. */
-int intake_unpack(struct intake *, const struct submission *, struct err *);
+[[nodiscard]] int intake_unpack(struct intake *, const struct submission *, struct err *);
 /* Sets in->root and lists its files. */
 void intake_enter(struct intake *, const char *root);
 const char *intake_path(struct intake *, const char *below_root);

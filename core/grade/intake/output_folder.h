@@ -17,7 +17,7 @@ struct folder_lock {
 };
 
 /* Waits for any other run, and says so under the folder's `name`. Call it after shared_folder_enter. */
-int folder_lock_take(struct folder_lock *, const char *folder, const char *name, struct err *);
+[[nodiscard]] int folder_lock_take(struct folder_lock *, const char *folder, const char *name, struct err *);
 /* Keeps runs out while the folder is read, and writes nothing to it. False if one is running. */
 bool folder_lock_share(struct folder_lock *, const char *folder);
 /* Needed after a failure too. */
@@ -31,7 +31,7 @@ void folder_lock_discard(const struct folder_lock *);
 /* If the folder is shared, gives the group the owner's rights on all files that this process creates from now on. */
 void shared_folder_enter(const char *folder);
 /* Makes a subfolder that only the owner and, if its parent is shared, the group can read. */
-int shared_folder_make_private(const char *path, struct err *);
+[[nodiscard]] int shared_folder_make_private(const char *path, struct err *);
 /* Moves away a scratch folder that another account left, and deletes those of this account that were moved. */
 void shared_folder_claim_scratch(const char *scratch);
 /* Whether that call set this folder aside, and could not remove it. */

@@ -5,11 +5,11 @@
 
 #include "intake.h"
 
-int starter_kit_make(const char *folder, const char *course_folder /* or NULL */, struct err *);
+[[nodiscard]] int starter_kit_make(const char *folder, const char *course_folder /* or NULL */, struct err *);
 /* The starter's dlab.json entry for in->lab; owned. NULL if there is none. */
 json_t *starter_kit_entry(struct intake *, const char *language);
 /* Adds the SDK and build files that the entry needs and the workspace lacks. */
-int starter_kit_complete(struct intake *, const json_t *entry, struct err *);
+[[nodiscard]] int starter_kit_complete(struct intake *, const json_t *entry, struct err *);
 /* The program of a build command, or the starter's makefile (java.mk, rust.mk) if the command names one. */
 const char *starter_kit_build_tool(const json_t *build);
 /* Whether the command is the one with which that language's starter builds in->lab, by this tool. */

@@ -50,7 +50,7 @@ bool iso_take_clock(struct slice *, struct written_time *, bool fractions);
 /* "Z", "UTC", "-05", "-0500" or "-05:00" */
 bool iso_take_offset(struct slice *, struct written_time *);
 /* The seconds since 1970, as if the clock had shown UTC. Fails if the date or the time of day does not exist. */
-int iso_clock_seconds(const struct written_time *, int64_t *clock_s, struct err *);
+[[nodiscard]] int iso_clock_seconds(const struct written_time *, int64_t *clock_s, struct err *);
 
 /* --- times_file.c: the file of `dlab grade --times`: when students submitted, or how many days they were late.
  *

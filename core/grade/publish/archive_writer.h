@@ -14,12 +14,13 @@ struct archive_writer {
 };
 
 /* The format is zip if the path ends in .zip. After a failure there is nothing to close. */
-int archive_writer_open(struct archive_writer *, const char *path, struct err *);
+[[nodiscard]] int archive_writer_open(struct archive_writer *, const char *path, struct err *);
 /* Removes the file and returns -1 unless `rc` is 0 and the archive is complete. */
-int archive_writer_close(struct archive_writer *, int rc, struct err *);
+[[nodiscard]] int archive_writer_close(struct archive_writer *, int rc, struct err *);
+[[nodiscard]]
 int archive_add_text(struct archive_writer *, const char *name, struct slice text, bool executable, struct err *);
-int archive_add_file(struct archive_writer *, const char *name, const char *path, struct err *);
+[[nodiscard]] int archive_add_file(struct archive_writer *, const char *name, const char *path, struct err *);
 /* Adds a file, or all files below a folder. Adds nothing if the path does not exist. */
-int archive_add_tree(struct archive_writer *, const char *name, const char *path, struct err *);
+[[nodiscard]] int archive_add_tree(struct archive_writer *, const char *name, const char *path, struct err *);
 
 #endif

@@ -6,6 +6,7 @@
 #include "class_results.h"
 
 /* `warnings` is an array of strings. */
+[[nodiscard]]
 int class_page_write(const struct class_results *, const json_t *warnings, const char *folder, struct err *);
 
 /* --- class_page_controls.c: the style and script with which the class page shows one assignment, sorts and filters.

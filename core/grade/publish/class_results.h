@@ -9,7 +9,7 @@ enum { CLASS_LABS_MAX = SEMESTER_LABS_MAX };
 
 /* A set of labs has a bit for each position in the term. */
 #define LAB_BIT(lab) ((uint64_t)1 << (lab))
-#define ALL_LABS UINT64_MAX
+constexpr uint64_t ALL_LABS = UINT64_MAX;
 uint64_t semester_named_labs(const struct semester *);
 
 /* A row: one student, or a team (class_rows.c). */
@@ -63,14 +63,15 @@ struct class_results {
 
 /* The term is borrowed until class_results_done, which is also needed after an error.
  * With NULL for the error, it leaves out all that needs the verdicts, which is much faster and cannot fail. */
-int class_results_read(struct class_results *, struct semester *, bool is_total, struct err *);
+[[nodiscard]] int class_results_read(struct class_results *, struct semester *, bool is_total, struct err *);
 /* Compares the counted attempts of each lab. Returns how many rows resemble another; -1 and an error. */
-int class_results_find_similar(struct class_results *, struct err *);
+[[nodiscard]] int class_results_find_similar(struct class_results *, struct err *);
 /* The score that the platform has for work that dlab has not seen; or NULL. A 0 agrees that the work is missing. */
 const char *student_platform_score(struct semester *, size_t lab, const struct student_lab *);
 /* The attempt that the reports show: the counted one, or else the one that is not graded; or NULL. */
 const struct attempt *student_shown_attempt(const struct student_lab *);
 /* The results of a row's shown attempts by lab, with the instructor's points. Returns their number; -1 and an error. */
+[[nodiscard]]
 int student_grades(const struct class_results *, const struct student_result *, struct arena *, struct grade **,
 	struct err *);
 /* The row with only the work for the term's labs that are `chosen`. Its totals are unchanged. */

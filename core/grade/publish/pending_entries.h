@@ -19,7 +19,7 @@ struct pending_entries {
 };
 
 /* The term owns the result. Entries that belong together are adjacent. */
-int pending_entries_find(struct semester *, struct pending_entries *, struct err *);
+[[nodiscard]] int pending_entries_find(struct semester *, struct pending_entries *, struct err *);
 /* For an element of grade_runs: the number of the run that continued it after an interruption, or 0. */
 int64_t pending_entries_continued_by(const struct ledger *, const json_t *run);
 /* They have the same lab, and the same run or shard. */

@@ -14,10 +14,10 @@ json_t *score_changes_find(struct semester *, struct err *);
 /* Also those in which lateness or adjustments differ, but the score does not. */
 json_t *score_changes_find_all(struct semester *, struct err *);
 /* Makes the current scores those to compare with. */
-int score_changes_set_baseline(struct semester *, struct err *);
+[[nodiscard]] int score_changes_set_baseline(struct semester *, struct err *);
 /* Makes the current scores the reported ones, and writes changes.csv. Call it only after the changes were shown, so
  * that an interrupted run reports them again. */
-int score_changes_commit(struct semester *, const json_t *changes, struct err *);
+[[nodiscard]] int score_changes_commit(struct semester *, const json_t *changes, struct err *);
 /* All committed changes, oldest first, each also with "recorded"; owned by the term. NULL and an error. */
 json_t *score_changes_log(struct semester *, struct err *);
 /* A copy of the changes, in which the last one of each held score (open_holds.c) says so; owned by the term. */

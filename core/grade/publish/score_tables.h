@@ -10,7 +10,7 @@
 
 /* With `assignment`, canvas.csv and moodle.csv have one column of that name for the total, not one for each lab.
  * With a roster, grades.csv also says who made each submission. Sets `imports`. Call output_files_release first. */
-int score_tables_write(struct class_results *, const char *assignment, json_t *warnings, struct err *);
+[[nodiscard]] int score_tables_write(struct class_results *, const char *assignment, json_t *warnings, struct err *);
 /* Appends a comma, and the points if they are known. */
 void score_cell_add(struct buf *, bool is_known, double points);
 /* The exported labs are different assignments in Moodle, so no worksheet is written. */
@@ -28,7 +28,7 @@ const char *labs_title(struct semester *, const json_t *local, uint64_t labs, co
 /* --- semester_table.c: term.csv: a row for each student, also for one who is only in the roster, and the term's
  * total --- */
 
-int semester_table_write(const struct class_results *, struct err *);
+[[nodiscard]] int semester_table_write(const struct class_results *, struct err *);
 
 /* --- output_files.c: keeps what a person has edited in the tables and pages, which every run writes again.
  *
@@ -37,9 +37,10 @@ int semester_table_write(const struct class_results *, struct err *);
 /* Sets edited files aside, apart from the one that is named `was_read`, and warns of each. Then the students' pages may
  * be overwritten. With `withdraws_tables`, all files may, and the tables of scores are deleted: do that before a change
  * to the scores is committed, so that a crash leaves no table that contradicts the database. */
+[[nodiscard]]
 int output_files_release(const struct ledger *, const char *was_read, bool withdraws_tables, json_t *warnings,
 	struct err *);
 /* Stores the hashes, after the files were written. */
-int output_files_record(struct class_results *, struct err *);
+[[nodiscard]] int output_files_record(struct class_results *, struct err *);
 
 #endif

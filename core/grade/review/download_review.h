@@ -12,6 +12,7 @@
 #define MISSING_FILE "missing.csv"
 
 /* Adds findings to the check for each exported lab, and writes missing.csv. The file keeps the rows `unused`. */
+[[nodiscard]]
 int missing_work_report(struct class_results *, struct export_check *, const json_t *unused, struct err *);
 /* Each run rewrites that file, so a command that an earlier run printed may find other zeros in it. Moves the zeros
  * of labs that are not keys of `labs` from the file's rows to `unused`. Returns false if the file was written for other

@@ -10,8 +10,8 @@
 
 /* Fails, and names the row, unless each row has one lab, one student or team, and a valid item. A new row with
  * points must also have a score to change. */
-int adjustments_store(struct semester *, const json_t *rows, const char *path, struct err *);
-int adjustments_load(struct semester *, struct err *);
+[[nodiscard]] int adjustments_store(struct semester *, const json_t *rows, const char *path, struct err *);
+[[nodiscard]] int adjustments_load(struct semester *, struct err *);
 /* The item's first row, or NULL. */
 const json_t *adjustment_of(const struct student_lab *, const char *item);
 /* The row that excuses the student from the lab, or NULL. */

@@ -40,12 +40,12 @@ struct lateness assignment_lateness(const json_t *rubric, const char *who, const
  * pass on what it learned from them to a test whose output the student sees. */
 const struct lab *assignment_as_lab(struct course *, const struct assignment *);
 /* Fails if the rubric sets what only the course may set. */
-int course_check_rubric(const json_t *rubric, struct err *);
+[[nodiscard]] int course_check_rubric(const json_t *rubric, struct err *);
 /* Adds all assignments to a checked rubric. */
-int course_extend_rubric(const struct course *, json_t *rubric, struct err *);
+[[nodiscard]] int course_extend_rubric(const struct course *, json_t *rubric, struct err *);
 
 /* Fails unless the gradebook's results can go with this course, or with none if it is NULL. Returns 1 if an earlier
  * run had another version of the course. */
-int course_grading_begin(const struct course *, struct gradebook *, const char *folder, struct err *);
+[[nodiscard]] int course_grading_begin(const struct course *, struct gradebook *, const char *folder, struct err *);
 
 #endif

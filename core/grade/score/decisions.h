@@ -31,7 +31,7 @@ bool item_is_additive(const char *item);
 bool same_reason(struct semester *, const char *a, const char *b);
 /* Stores a file's rows. `groups` maps the key of a lab, item and student to {lab, item, person, rows, entry}, and has
  * no person for everyone. Each row is as in adjustments.h, or {reason, withdrawn}. */
-int decisions_store(struct semester *, json_t *groups, const char *path, struct err *);
+[[nodiscard]] int decisions_store(struct semester *, json_t *groups, const char *path, struct err *);
 /* A row that its file had last time does not take back what another file has said since. This also applies to times
  * (semester_update.h). Files are told apart by their ids, and `row` describes the row that is skipped. */
 const char *decisions_file_id(struct arena *, const char *path);
@@ -73,9 +73,10 @@ json_t *dispute_state(struct semester *, const struct student_lab *counts, const
 bool dispute_is_open(struct semester *, const struct student_lab *, json_t *state);
 /* Stores a dispute about `new`, which replaces the student's decision `old`. If `old` is in a dispute that has not been
  * confirmed, `new` settles that one instead. */
+[[nodiscard]]
 int dispute_raise(struct semester *, const char *subject, const json_t *old, const json_t *new, struct err *);
 /* Stores the values of `disputes` as facts of the current run. */
-int disputes_store(const struct ledger *, json_t *disputes, struct err *);
+[[nodiscard]] int disputes_store(const struct ledger *, json_t *disputes, struct err *);
 
 /* Deleting a row cancels nothing, so correcting the name in a row would change both students. Such a row opens a
  * dispute that has `moved` in place of `state`. This compares a file with what it said when it was last passed. */
@@ -91,7 +92,7 @@ struct file_edit {
 
 void dispute_note_move(struct semester *, struct file_edit *, const char *subject, const json_t *decision);
 /* Stores nothing if the file has new rows under an old name, of which some merely happen to equal deleted ones. */
-int disputes_store_moves(struct semester *, const struct file_edit *, struct err *);
+[[nodiscard]] int disputes_store_moves(struct semester *, const struct file_edit *, struct err *);
 
 /* --- regrades.c: drops a test from the scores, or gives its full points --- */
 /* A regrade is an adjustment (adjustments.h) whose item is a test, named as in the reports: "raft/storm". Its one row

@@ -41,30 +41,34 @@ struct ledger {
 };
 
 /* `source` names the download. */
+[[nodiscard]]
 int ledger_open_entry(const struct ledger *, const char *who, const char *lab, const char *source, const json_t *facts,
 	struct err *);
 /* Copies the results into each open entry. */
-int ledger_settle(const struct ledger *, struct err *);
+[[nodiscard]] int ledger_settle(const struct ledger *, struct err *);
 /* The entries that count, in order: {id, run, who, lab, graded, source, seed, setup, build, facts, digest, problem,
  * replays, notes}. Owned; NULL and an error. */
 json_t *ledger_entries(const struct ledger *, struct err *);
 /* Stores the facts of such an entry. */
-int ledger_revise(const struct ledger *, const json_t *entry, struct err *);
+[[nodiscard]] int ledger_revise(const struct ledger *, const json_t *entry, struct err *);
 /* Notes that another shard grades the submission. ledger_withdraw_other_shards then takes its entries out. */
-int ledger_leave_to_shard(const struct ledger *, const char *who, int shard, struct err *);
-int ledger_withdraw_other_shards(const struct ledger *, struct err *);
+[[nodiscard]] int ledger_leave_to_shard(const struct ledger *, const char *who, int shard, struct err *);
+[[nodiscard]] int ledger_withdraw_other_shards(const struct ledger *, struct err *);
 /* An entry's results, with the points of the lab's own tests. Returns their number; -1 and an error. */
+[[nodiscard]]
 int ledger_results(const struct ledger *, const json_t *entry, struct arena *, struct grade **, struct err *);
 /* Puts the replay of a failed test, if there is one, next to the page `name`. */
+[[nodiscard]]
 int ledger_show_replay(const struct ledger *, const json_t *entry, const char *test, const char *name, struct err *);
 /* For gradebook_import: adds the runs that are new here, with their entries and changes. They count after a replay
  * (ledger_replay.h). First copy the replays. */
 extern const char LEDGER_IMPORT[];
-int ledger_import_replays(const struct ledger *, const char *from, struct err *);
+[[nodiscard]] int ledger_import_replays(const struct ledger *, const char *from, struct err *);
 
 /* Maps the keys of one kind of fact to their values, oldest first; owned. NULL and an error. */
 json_t *ledger_facts(const struct ledger *, const char *kind, struct err *);
 /* Takes ownership of the value. NULL removes the fact. */
+[[nodiscard]]
 int ledger_put_fact(const struct ledger *, const char *kind, const char *key, json_t *value, struct err *);
 /* The document as a string in the arena. */
 const char *ledger_json_text(struct arena *, const json_t *);

@@ -25,27 +25,27 @@
 #define FACTS_AS_JSON "json_group_array(json_object('kind', kind, 'key', key, 'value', json(value)))"
 
 /* Starts a run that is later than all others, and makes it the ledger's current one. `command` is for people. */
-int grade_run_begin(struct ledger *, const char *command, const json_t *inputs, struct err *);
+[[nodiscard]] int grade_run_begin(struct ledger *, const char *command, const json_t *inputs, struct err *);
 /* Gives the current run a number, unless it has one. Numbers are local to a folder. A run that reads
  * nothing and changes no score gets none. */
-int grade_run_give_number(const struct ledger *, struct err *);
+[[nodiscard]] int grade_run_give_number(const struct ledger *, struct err *);
 /* A run that is still testing when the gradebook is next opened was interrupted. */
-int grade_run_set_testing(const struct ledger *, bool testing, struct err *);
+[[nodiscard]] int grade_run_set_testing(const struct ledger *, bool testing, struct err *);
 /* For an element of grade_runs: it is neither undone nor unfinished. */
 bool grade_run_counts(const json_t *run);
 /* It is unfinished, and has not been discarded. */
 bool grade_run_is_interrupted(const json_t *run);
 /* Numbers the runs that came from a migration or a merge, and have the number 0 so far. */
-int grade_runs_number_new(const struct ledger *, struct err *);
+[[nodiscard]] int grade_runs_number_new(const struct ledger *, struct err *);
 /* Of the current run; 0 if it has none. */
 int64_t grade_run_number(const struct ledger *);
 /* Adds the decisions that the current run has stored to its inputs. */
-int grade_run_keep_decisions(const struct ledger *, struct err *);
+[[nodiscard]] int grade_run_keep_decisions(const struct ledger *, struct err *);
 /* All runs, oldest first: {id, number, time, author, command, inputs, origin, state, changes}, and "undone_by" with a
  * number. "origin" is the folder that an unfinished merge took it from. Owned; NULL and an error. */
 json_t *grade_runs(const struct ledger *, struct err *);
 /* Stores the command and inputs of such a run. */
-int grade_run_rewrite(const struct ledger *, const json_t *run, struct err *);
+[[nodiscard]] int grade_run_rewrite(const struct ledger *, const json_t *run, struct err *);
 /* The ids that a run has to undo in order to take back the run with this number; owned. NULL and an error. */
 json_t *grade_runs_to_undo(const json_t *runs, int64_t number, struct err *);
 

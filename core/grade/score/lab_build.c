@@ -270,7 +270,7 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 	if (rc != 0)
 		return shortage != 0 ? -1 : rc;
 	if (fill_cache) /* a failure only costs time */
-		lab_build_run(g, &in->arena, w->root, fill_cache, "/dev/null", output, IGNORED_ERROR);
+		(void)lab_build_run(g, &in->arena, w->root, fill_cache, "/dev/null", output, IGNORED_ERROR);
 	const json_t *run = words_of(w, in->lab, "run");
 	const char *program = list_text(run, 0);
 	if (restore_own_files(in, w, e) != 0 || (g->box == BOX_DOCKER && check_mounts(in, run, e) != 0))

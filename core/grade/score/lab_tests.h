@@ -19,11 +19,13 @@ struct lab_job {
 };
 
 /* Records the tests that have no result yet. -1 and an error if the submission cannot be graded here. */
-int lab_tests_run(const struct lab_job *, struct intake *, const struct workspace *, struct err *);
+[[nodiscard]] int lab_tests_run(const struct lab_job *, struct intake *, const struct workspace *, struct err *);
 /* Gives 0 points to the tests that have no result yet. `summary` becomes a note for the instructor. */
+[[nodiscard]]
 int lab_tests_skip(const struct lab_job *, const char *verdict, const char *why, const char *summary, struct err *);
 bool lab_tests_complete(const struct lab_job *);
 /* Runs a trusted program in a folder, with its output in the log. Returns its exit status; -1 and an error. */
+[[nodiscard]]
 int lab_job_spawn(const struct lab_job *, const char *folder, const char *program, char *const *argv, struct err *);
 /* If a submission's problem is that a lab's grader program failed: the length of its first words, which name the lab
  * and the test. The rest is for the instructor only. Otherwise 0. */
@@ -37,11 +39,12 @@ enum { BUILD_FAILED = 1, BUILD_OUTPUT_MAX = 2000 };
 
 /* Sets build_image, and builds dlab's images for the submission's language. -1 and an error if the lab's compiler or
  * interpreter is not installed. Runs none of the student's code. */
-int lab_build_prepare_tools(struct grading *, struct intake *, const struct workspace *, struct err *);
+[[nodiscard]] int lab_build_prepare_tools(struct grading *, struct intake *, const struct workspace *, struct err *);
 /* Returns 0; BUILD_FAILED with the end of the compiler's output; or -1 and an error if the code is not to blame. */
-int lab_build(const struct grading *, struct intake *, const struct workspace *, const char *log,
+[[nodiscard]] int lab_build(const struct grading *, struct intake *, const struct workspace *, const char *log,
 	char output[BUILD_OUTPUT_MAX], struct err *);
 /* Runs another command as a build is run. Returns 0; BUILD_FAILED with the end of its output; or -1 and an error. */
+[[nodiscard]]
 int lab_build_run(const struct grading *, struct arena *, const char *folder, char *const *argv, const char *log,
 	char output[BUILD_OUTPUT_MAX], struct err *);
 
@@ -62,7 +65,7 @@ struct run_count {
 
 /* Sets the grading's `storms`, which the caller then owns. `asked` overrides the rubric unless it is 0. Must be called
  * before the gradebook gets its seed. */
-int storm_count_begin(struct grading *, struct gradebook *, int64_t asked, struct err *);
+[[nodiscard]] int storm_count_begin(struct grading *, struct gradebook *, int64_t asked, struct err *);
 /* Prints a line for each lab that keeps another number than the one that is asked for now, and for each new
  * lab that gets its default although another lab has a number. */
 void storm_count_explain(const struct grading *, struct gradebook *, int64_t asked);
@@ -78,7 +81,7 @@ int64_t storm_next_batch(int64_t most, int64_t done, int64_t spent_ns, int64_t l
  * and every submission is tested with that copy --- */
 
 /* Makes the copies. Fails if the gradebook was begun with other scenarios for one of the labs. */
-int scenario_grading_begin(const struct grading *, struct gradebook *, struct err *);
+[[nodiscard]] int scenario_grading_begin(const struct grading *, struct gradebook *, struct err *);
 const char *scenario_grading_path(struct arena *, const char *folder, const char *lab, const char *test);
 /* Adds the IDs of a lab's scenario tests in an output folder. */
 void scenario_grading_list(struct arena *, const char *folder, const char *lab, struct file_list *ids);

@@ -32,7 +32,7 @@
 /* The fact "time" (grade_ledger.h) that a download gives; owned, or NULL. */
 json_t *lateness_platform_time(const json_t *identity);
 /* Sets each attempt's time, and each student's extensions. Without a course, it sets the rubric's late days. */
-int lateness_resolve(struct semester *, struct err *);
+[[nodiscard]] int lateness_resolve(struct semester *, struct err *);
 /* Warns of the limits of a platform's times in the named labs. */
 void lateness_warn(struct semester *);
 /* The deduction (late_deduction.c) for one member of an attempt; NULL if there is no due date. The term owns it. */

@@ -159,7 +159,7 @@ struct semester {
 /* An unopened term for all labs of the same ledger, which stores no names. The caller frees its warnings. */
 struct semester semester_quiet_copy(const struct semester *);
 /* semester_done is needed after an error too. */
-int semester_open(struct semester *, struct err *);
+[[nodiscard]] int semester_open(struct semester *, struct err *);
 void semester_done(struct semester *);
 /* Frees the document with the term, and returns it. */
 json_t *semester_own(struct semester *, json_t *);
@@ -193,6 +193,7 @@ double student_earned(const struct student_lab *, const struct attempt *);
 /* The best ID for people to read, or "". */
 const char *student_id(const struct student *);
 /* Keeps the rubric file of this run for the named labs. A default file does not replace one that --rubric gave. */
+[[nodiscard]]
 int semester_store_rubric(struct semester *, json_t *rubric, const char *path, bool is_default, struct err *);
 
 #endif

@@ -31,7 +31,7 @@ const struct attempt *attempt_expected(const struct student_lab *, const struct 
 
 /* Stores the instructor's decision that two names (semester_names.h) mean one student. The term must be computed.
  * Returns 0, or -1 or SEMESTER_BAD_INPUT and an error. */
-int student_joins_store(struct semester *, const char *old, const char *new, struct err *);
+[[nodiscard]] int student_joins_store(struct semester *, const char *old, const char *new, struct err *);
 /* Call the first before any record is added to the term, and the second after the last. */
 void student_joins_prepare(struct semester *);
 void student_joins_finish(struct semester *);

@@ -8,9 +8,10 @@
 
 #include "semester.h"
 
-int semester_scores_compute(struct semester *, struct err *);
+[[nodiscard]] int semester_scores_compute(struct semester *, struct err *);
 /* An entry's results as its lab's rubric and the regrades (rubric.h; or NULL) weigh them, before lateness.
  * Returns their number; -1 and an error. */
+[[nodiscard]]
 int semester_entry_results(struct semester *, size_t lab, const json_t *entry, const json_t *regrades, struct arena *,
 	struct grade **, struct err *);
 /* The share of its points that work keeps under a deduction, which may be NULL. */

@@ -47,8 +47,8 @@ enum { SEMESTER_BAD_INPUT = -2 };
 /* For an opened term: the option whose effect depends on which labs are named, or NULL. */
 const char *semester_inputs_need_labs(struct semester *, const struct semester_inputs *);
 /* Call it inside a transaction. Returns 0, or -1 or SEMESTER_BAD_INPUT and an error. */
-int semester_update(struct semester *, const struct semester_inputs *, struct err *);
-int semester_compute(struct semester *, struct err *);
+[[nodiscard]] int semester_update(struct semester *, const struct semester_inputs *, struct err *);
+[[nodiscard]] int semester_compute(struct semester *, struct err *);
 /* The rubric for the reports that are written while this run's submissions are tested; owned. */
 json_t *semester_interim_rubric(struct semester *);
 
@@ -58,13 +58,13 @@ json_t *semester_interim_rubric(struct semester *);
  * submitted is kept until they do. */
 
 /* Fails, and names the row, if the times file (times_file.c; or NULL) does not fit the course. */
-int given_times_check(const struct course *, const json_t *times, struct err *);
+[[nodiscard]] int given_times_check(const struct course *, const json_t *times, struct err *);
 /* The file's id (decisions.h), and what it said when it was last passed. The run records this, so that a row that it
  * has skipped stays skipped in a replay. Owned; NULL and an error. */
 json_t *given_times_recall(const struct ledger *, const char *path, struct arena *, struct err *);
 /* Takes the times file, and late.days of the named labs' rubrics. Does nothing without a course.
  * `file` is from given_times_recall, and NULL for Canvas's times. */
-int given_times_store(struct semester *, const json_t *times, const json_t *file, struct err *);
+[[nodiscard]] int given_times_store(struct semester *, const json_t *times, const json_t *file, struct err *);
 
 /* --- semester_rosters.c: keeps a roster for each lab, and completes the ledger's entries from it.
  *
@@ -74,10 +74,11 @@ int given_times_store(struct semester *, const json_t *times, const json_t *file
 #define NEWER_WORKSHEET "an earlier run had a newer worksheet"
 
 /* Sets each lab's roster. The run's roster (roster.h), if any, is stored first, unless it is an outdated worksheet. */
-int semester_rosters_load(struct semester *, const struct semester_inputs *, struct err *);
+[[nodiscard]] int semester_rosters_load(struct semester *, const struct semester_inputs *, struct err *);
 /* Adds a roster that format 3 stored to the lab's. */
+[[nodiscard]]
 int semester_rosters_add(const struct ledger *, const char *lab, const json_t *roster, json_t *warnings, struct err *);
 /* Completes this run's entries, and those that no roster has matched yet. */
-int semester_rosters_apply(struct semester *, struct err *);
+[[nodiscard]] int semester_rosters_apply(struct semester *, struct err *);
 
 #endif

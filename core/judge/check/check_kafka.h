@@ -9,7 +9,7 @@
 
 #include "history_file.h"
 
-#define KAFKA_NONE INT64_MIN
+constexpr int64_t KAFKA_NONE = INT64_MIN;
 
 enum kafka_f { KAFKA_SEND, KAFKA_POLL, KAFKA_ASSIGN, KAFKA_COMMIT, KAFKA_LIST };
 

@@ -35,10 +35,9 @@ static struct balances add_up(const struct edn_table *t, int64_t read)
 	return b;
 }
 
-int bank_history_prepare(struct arena *a, struct ops_file *f, struct err *e)
+int bank_history_prepare(struct arena *, struct ops_file *f, struct err *e)
 {
 	const struct history_file *h = &f->history;
-	(void)a;
 	for (const struct lin_op *op = f->op; op < f->op + f->n; op++)
 		if (is_completed_read(op) && !add_up(&h->values, op->result).valid)
 			return history_file_error(h, h->op[op->index].ret_line,
@@ -87,11 +86,10 @@ static struct consistency_report check_total(struct arena *a, const struct ops_f
 	return r;
 }
 
-void bank_history_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)
+void bank_history_judge(struct arena *a, const struct ops_file *f, int, struct consistency_report *r)
 {
 	struct pair_index keys = { .arena = a };
 	size_t *first = arena_zero(a, (f->n + 1) * sizeof *first); /* by key: 1 + the index of its first read */
-	(void)level;
 	r[CONSTANT_TOTAL] = r[NON_NEGATIVE] = (struct consistency_report){ .verdict = LIN_PASS };
 	for (size_t i = 0; i < f->n; i++) {
 		const struct lin_op *op = &f->op[i];

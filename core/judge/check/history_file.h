@@ -46,7 +46,7 @@ struct history_file {
 };
 
 /* Allocates in the arena. Returns -1 and an error that names the line if the text is not a history. */
-int history_file_read(struct arena *, struct slice text, struct history_file *, struct err *);
+[[nodiscard]] int history_file_read(struct arena *, struct slice text, struct history_file *, struct err *);
 /* Sets the error "line N: expected EXPECTED, found VALUE" and returns -1. */
 int history_file_error(const struct history_file *, uint32_t line, const char *expected, int64_t found, struct err *);
 /* True if the value is a list that starts with a micro-operation, such as [[:r 1 nil]]. */
@@ -72,7 +72,7 @@ struct history_event {
 };
 
 /* Calls `take` for each event, until that returns -1. Interns values in the history, and counts its skipped lines. */
-int history_events_read(struct history_file *, struct slice text,
+[[nodiscard]] int history_events_read(struct history_file *, struct slice text,
 	int (*take)(void *ctx, const struct history_event *, struct err *), void *ctx, struct err *);
 /* An enum outcome, HISTORY_INVOKE or HISTORY_UNKNOWN_TYPE. */
 int history_event_type(struct slice name);

@@ -152,12 +152,11 @@ static const char *show(const void *history, int64_t value)
 	return history_file_show(history, value);
 }
 
-void kafka_history_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *reports)
+void kafka_history_judge(struct arena *a, const struct ops_file *f, int, struct consistency_report *reports)
 {
 	struct kafka_report r = kafka_check(a, f->log_ops, f->history.n, false);
 	struct consistency_report *out = &reports[COMPLETE];
 	bool unseen = r.anomaly == KAFKA_UNSEEN;
-	(void)level;
 	reports[COMPLETE] = reports[CONSISTENT] = (struct consistency_report){ .verdict = LIN_PASS };
 	if (r.anomaly == KAFKA_VALID)
 		return;

@@ -15,9 +15,8 @@ static bool echoes(const struct edn_table *t, int64_t sent, int64_t reply)
 	return reply == sent;
 }
 
-void echo_history_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)
+void echo_history_judge(struct arena *a, const struct ops_file *f, int, struct consistency_report *r)
 {
-	(void)level;
 	*r = (struct consistency_report){ .verdict = LIN_PASS };
 	for (const struct lin_op *op = f->op; op < f->op + f->n && r->verdict == LIN_PASS; op++)
 		if (!lin_is_maybe(op) && !echoes(&f->history.values, op->value, op->result))
@@ -25,11 +24,10 @@ void echo_history_judge(struct arena *a, const struct ops_file *f, int level, st
 				history_file_show(&f->history, op->value)), op, NULL);
 }
 
-void unique_id_history_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)
+void unique_id_history_judge(struct arena *a, const struct ops_file *f, int, struct consistency_report *r)
 {
 	struct pair_index ids = { .arena = a };
 	size_t *first = arena_alloc(a, (f->n + 1) * sizeof *first); /* by ID: the operation that generated it */
-	(void)level;
 	*r = (struct consistency_report){ .verdict = LIN_PASS };
 	for (size_t i = 0; i < f->n && r->verdict == LIN_PASS; i++) {
 		size_t known = ids.n;

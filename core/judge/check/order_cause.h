@@ -9,7 +9,7 @@
 
 enum { ORDER_STATES = 200000 }; /* of one search. A history that needs more goes to hard_history.h */
 enum { ORDER_LONG_HISTORY = 400 }; /* operations. For more, finding the cause takes searches outside the budget */
-#define ORDER_UNLIMITED UINT64_MAX /* as a budget */
+constexpr uint64_t ORDER_UNLIMITED = UINT64_MAX; /* as a budget */
 
 struct lin_history {
 	struct lin_op *op;

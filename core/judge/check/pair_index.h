@@ -12,7 +12,7 @@ struct pair_index {
 	size_t n, cap, slots;
 };
 
-#define PAIR_ABSENT UINT32_MAX
+constexpr uint32_t PAIR_ABSENT = UINT32_MAX;
 
 uint32_t pair_number(struct pair_index *, int64_t first, int64_t second);
 /* The number that the pair already has, or PAIR_ABSENT. */

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#define FINISHED UINT32_MAX
+constexpr uint32_t FINISHED = UINT32_MAX;
 
 struct frame {
 	uint32_t vertex, low;

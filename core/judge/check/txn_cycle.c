@@ -15,8 +15,8 @@ enum state { FREE, AFTER_RW, RW_USED, STATES, FORBIDDEN = STATES };
 enum { WORK_MIN = 30000000, WORK_PER_ARC = 100 };
 
 #define WHY(why) (1u << (why))
-#define UNVISITED UINT64_MAX
-#define PATH_MAX_RANK (UINT64_C(1) << 32) /* more than the length of any path */
+constexpr uint64_t UNVISITED = UINT64_MAX;
+constexpr uint64_t PATH_MAX_RANK = UINT64_C(1) << 32; /* more than the length of any path */
 
 struct visit {
 	uint32_t txn, state, length;

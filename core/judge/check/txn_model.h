@@ -25,7 +25,7 @@ const struct txn_model *txn_model_find(struct slice name, struct err *);
 /* Takes the first name off a list such as "read-committed, read-atomic". NULL: no model has that name. */
 const struct txn_model *txn_model_next(const char **list);
 /* Checks that a list names at least one model, and only known ones. */
-int txn_models_validate(const char *list, struct err *);
+[[nodiscard]] int txn_models_validate(const char *list, struct err *);
 /* The last kind of cycle that it forbids, from TXN_G0 to TXN_G2. It forbids those before it too. */
 int txn_model_widest_cycle(const struct txn_model *);
 /* In the arena: "no G1, lost-update or G-single". */

@@ -13,7 +13,7 @@ enum { NEVER_WRITTEN = -1 };
 /* The search is exponential in the concurrency. A brief one has a linear budget beyond these sizes. */
 enum { FULL_OPS_MAX = 2000, FULL_CONCURRENCY_MAX = 24 };
 enum { SHORT_BYTES = 48 << 20, SHORT_BYTES_PER_OP = 512, SHORT_WORK = 1 << 24, SHORT_WORK_PER_OP = 500 };
-#define UNREAD (INT64_MIN + 1) /* stands for every value that no transaction read */
+constexpr int64_t UNREAD = INT64_MIN + 1; /* stands for every value that no transaction read */
 
 struct store {
 	struct pair_index versions; /* key and value; the first `read` of them were read */

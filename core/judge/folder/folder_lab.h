@@ -56,7 +56,7 @@ void folder_live_wire(struct folder_lab *);
 
 /* --- server_lab.c --- */
 /* Reads `server:`, `client:`, `needs:`, the timeouts, and the `node:` sections that follow the header. */
-int server_lab_read(struct folder_lab *, const struct lab_section *, struct err *);
+[[nodiscard]] int server_lab_read(struct folder_lab *, const struct lab_section *, struct err *);
 
 /* --- student_files.c --- */
 /* The path without "./" and a final slash; NULL if students must not get it. */

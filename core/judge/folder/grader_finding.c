@@ -85,7 +85,7 @@ static struct finding_claim claim_of(struct play *p, const json_t *claim)
 }
 
 /* The operations of the claims are evidence too. */
-_Noreturn void grader_fail_run(struct play *p, const json_t *reply)
+[[noreturn]] void grader_fail_run(struct play *p, const json_t *reply)
 {
 	const json_t *ids = list_of(p, reply, "operations"), *claims = list_of(p, reply, "claims");
 	size_t n = 0, most = json_array_size(ids) + json_array_size(claims);

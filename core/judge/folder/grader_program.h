@@ -19,10 +19,12 @@ struct grader_process {
 };
 
 /* The guard spares the process between runs, and kills it if dlab dies. Guard and marker may be NULL. */
+[[nodiscard]]
 int grader_process_start(struct grader_process *, const struct folder_lab *, struct guard *, const char *marker,
 	struct err *);
 /* Sends a line, which ends with a newline. The reply is borrowed until the next call. The error is a predicate, such
  * as "exited with status 1"; after one, the process must be stopped. */
+[[nodiscard]]
 int grader_process_ask(struct grader_process *, struct slice line, int64_t deadline_ns, struct slice *reply,
 	struct err *);
 /* Appends the last lines of its stderr, indented, if it wrote any. */
@@ -44,7 +46,7 @@ const json_t *grader_session_ask(struct play *, const char *type, struct slice l
 /* Audits the run if it has failed, and a sample of the others. */
 void grader_session_audit(struct play *, bool failed);
 /* Stops the grader, and ends the run without a verdict. The text is a predicate: "drew an invalid request". */
-_Noreturn void grader_session_fail(struct play *, const char *fmt, ...) PRINTF_LIKE(2, 3);
+[[noreturn]] void grader_session_fail(struct play *, const char *fmt, ...) PRINTF_LIKE(2, 3);
 
 /* --- grader_history.c: a run's history as a grader program gets it.
  *
@@ -60,7 +62,7 @@ void grader_history_print(struct buf *, struct play *);
 
 /* --- grader_finding.c: the failure that a grader program reports, as a finding --- */
 /* Fails the test with the reply to `check`. If the reply is malformed, the run gets no verdict. */
-_Noreturn void grader_fail_run(struct play *, const json_t *reply);
+[[noreturn]] void grader_fail_run(struct play *, const json_t *reply);
 /* A value of the grader's, for an error message; in the run's arena. */
 const char *grader_quote(struct play *, const json_t *value);
 

@@ -87,9 +87,8 @@ static void draw_batch(struct play *p, int client, struct drawn *d)
 	d->total += count;
 }
 
-void grader_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void grader_next(struct play *p, struct op *op, struct rng *, struct buf *body, void *)
 {
-	(void)rng, (void)arg;
 	struct drawn *d = drawn_for(p, op);
 	struct err e;
 	if (!op->before && d->used == json_array_size(d->batch))
@@ -100,9 +99,8 @@ void grader_next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 		grader_session_fail(p, "drew the request %s, but %s", grader_quote(p, request), e.text);
 }
 
-int64_t grader_again(struct play *p, struct op *op, void *arg)
+int64_t grader_again(struct play *p, struct op *op, void *)
 {
-	(void)arg;
 	struct drawn *d = drawn_for(p, op);
 	if (!((const struct grader_clients *)play_data(p))->follows_up || d->follow_ups == FOLLOW_UPS_MAX)
 		return -1;

@@ -30,7 +30,7 @@ void lab_folder_stop_grader(void)
 		grader_process_stop(&session.process);
 }
 
-_Noreturn void grader_session_fail(struct play *p, const char *fmt, ...)
+[[noreturn]] void grader_session_fail(struct play *p, const char *fmt, ...)
 {
 	struct buf text = BUF_EMPTY;
 	va_list ap;

@@ -34,6 +34,7 @@ void lab_folder_stop_grader(void);
  * the lesson with its figures, hints and starters, the files in the grader's command, and what `include:` names.
  * These are regular files, and no part of their path is a link. Stops at the first call that does not return 0, and
  * returns that value. */
+[[nodiscard]]
 int lab_folder_student_files(const struct lab *, int (*visit)(void *ctx, const char *path, struct err *), void *ctx,
 	struct err *);
 

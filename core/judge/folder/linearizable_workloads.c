@@ -39,18 +39,16 @@ static long long fresh_value(const struct op *op)
 	return (long long)op->ordinal + 1;
 }
 
-void lin_register_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void lin_register_next(struct play *, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)p, (void)op, (void)arg;
 	if (rng_below(rng, 2))
 		buf_str(body, "{\"type\":\"read\"}");
 	else
 		buf_printf(body, "{\"type\":\"write\",\"value\":%d}", (int)rng_between(rng, 1, 1000));
 }
 
-void lin_kv_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void lin_kv_next(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)op, (void)arg;
 	int key = (int)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, 3, 8));
 	int from = (int)rng_below(rng, KV_VALUES), to = (int)rng_below(rng, KV_VALUES);
 	switch (rng_below(rng, 4)) {
@@ -61,9 +59,8 @@ void lin_kv_next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 }
 
 /* More dequeues than enqueues keep the queue short: each pair of concurrent enqueues in it doubles the search. */
-void lin_queue_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void lin_queue_next(struct play *, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)p, (void)arg;
 	if (rng_below(rng, 3))
 		buf_str(body, "{\"type\":\"dequeue\"}");
 	else

@@ -23,9 +23,8 @@ static const struct call echo_calls[] = {
 	{ 0 },
 };
 
-static void next_echo(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_echo(struct play *, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)p, (void)op, (void)arg;
 	buf_printf(body, "{\"type\":\"echo\",\"echo\":\"hello %d\"}", (int)rng_below(rng, 1000));
 }
 
@@ -46,9 +45,8 @@ static const struct call id_calls[] = {
 	{ 0 },
 };
 
-static void next_generate(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_generate(struct play *, struct op *, struct rng *, struct buf *body, void *)
 {
-	(void)p, (void)op, (void)rng, (void)arg;
 	buf_str(body, "{\"type\":\"generate\"}");
 }
 
@@ -138,9 +136,8 @@ static const struct call chat_calls[] = {
 	{ 0 },
 };
 
-static void next_say(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_say(struct play *, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)p, (void)arg;
 	if (rng_below(rng, 2))
 		buf_str(body, READ);
 	else

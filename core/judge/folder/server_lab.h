@@ -13,6 +13,6 @@ const char *lab_exercise(const struct lab *);
 /* The command of its nodes (server_node.h), which start in the lab's folder. Owned (command_free); or NULL. */
 char **server_lab_command(const struct lab *, struct err *);
 /* Fails if this machine cannot run the servers on sim. */
-int server_lab_check(const struct lab *, struct err *);
+[[nodiscard]] int server_lab_check(const struct lab *, struct err *);
 
 #endif

@@ -88,9 +88,8 @@ static int reported_leader(struct play *p)
 	play_unknown(p, "no node has reported the role \"leader\"");
 }
 
-static const char *no_hint(struct play *p, uint64_t crash, uint64_t end)
+static const char *no_hint(struct play *, uint64_t, uint64_t)
 {
-	(void)p, (void)crash, (void)end;
 	return NULL;
 }
 

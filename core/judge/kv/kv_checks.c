@@ -33,11 +33,10 @@ static void need_value(struct play *p, const struct kv_op *write, int64_t previo
 				write->result ? kv_wrong_claim(p, read->answered) : kv_claim(p, read->answered) });
 }
 
-void kv_edge_cases(struct play *p, lane_set unused, int64_t unused_n)
+void kv_edge_cases(struct play *p, lane_set, int64_t)
 {
 	enum { KEY = KV_KEYS_MAX - 1 };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p)), *other = kv_client_new(p, kv_of(p), scene_here(p));
-	(void)unused, (void)unused_n;
 	put(p, c, kv_cas(p, c, KEY, 0), 1);
 	need_value(p, put(p, c, kv_write(p, c, KEY), -7), LIN_NIL);
 	need_value(p, put(p, c, kv_write(p, c, KEY), 0), -7);

@@ -88,7 +88,7 @@ static void need_written(struct play *p, const struct kv_op *write, const struct
 		.claims = { kv_claim(p, write->answered), kv_wrong_claim(p, read->answered) });
 }
 
-static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const struct op *first, const char *seen,
+[[noreturn]] static void fail_repeated(struct play *p, const struct kv_op *o, const struct op *first, const char *seen,
 	const struct op *last)
 {
 	static const struct wording repeated = { "Exactly-once semantics: an operation takes effect once",

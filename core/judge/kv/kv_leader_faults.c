@@ -139,9 +139,8 @@ void kv_pivot(struct play *p, lane_set group, int leader, enum pivot_fault fault
 
 /* --- words --- */
 
-static void pause_leader(struct play *p, lane_set leader, int64_t n)
+static void pause_leader(struct play *p, lane_set leader, int64_t)
 {
-	(void)n;
 	kv_pause_leader(p, scene_all(p), lane_first(leader));
 }
 

@@ -7,9 +7,8 @@
 #include "kv_leader_faults.h"
 #include "kv_leaders.h"
 
-static void benchmark_commits(struct play *p, lane_set leader, int64_t n)
+static void benchmark_commits(struct play *p, lane_set leader, int64_t)
 {
-	(void)n;
 	kv_benchmark_commits(p, lane_first(leader));
 }
 
@@ -39,24 +38,21 @@ static void need_rejections_harmless(struct play *p)
 			.claims = { kv_wrong_claim(p, read->answered) });
 }
 
-static void send_malformed(struct play *p, lane_set set, int64_t n)
+static void send_malformed(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	scene_garbage(p);
 	need_validation_everywhere(p);
 	need_rejections_harmless(p);
 }
 
-static void need_no_local_results(struct play *p, lane_set set, int64_t n)
+static void need_no_local_results(struct play *p, lane_set, int64_t)
 {
 	const struct kv *kv = kv_of(p);
-	(void)set, (void)n;
 	kv_need_no_local_results(p, kv->leader, kv->isolate ? kv->isolate : scene_alone);
 }
 
-static void lead_again(struct play *p, lane_set set, int64_t n)
+static void lead_again(struct play *p, lane_set, int64_t)
 {
-	(void)set, (void)n;
 	kv_lead_again(p, kv_of(p)->leader);
 }
 

@@ -21,7 +21,8 @@ bool have_int_field(struct play *, const struct event *e, const char *key, int64
 
 /* The two outcomes, for other types and for nested fields. `object` is the body of `e`, or an object inside it.
  * `type` is what the value should be: "an integer", "a list". */
-_Noreturn void fail_field(struct play *, const struct event *e, struct slice object, const char *key, const char *type);
+[[noreturn]]
+void fail_field(struct play *, const struct event *e, struct slice object, const char *key, const char *type);
 #define fail_field(p, ...) fail_field(CHECK_HERE(p), __VA_ARGS__)
 void skip_field(struct play *, const struct event *e, const char *key, const char *type, const char *what);
 

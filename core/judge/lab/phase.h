@@ -57,7 +57,7 @@ bool play_supports(struct play *, unsigned needs, const char *what);
  * reported as skipped, and the result is 0, which need_at_most takes as no limit. */
 double play_timed_limit(struct play *, double value, double limit, const char *what);
 /* Ends a real-time run whose timing allows no verdict. Unlike play_inconclusive, this gives no score instead of 0. */
-_Noreturn void play_too_slow(struct play *, const char *why);
+[[noreturn]] void play_too_slow(struct play *, const char *why);
 
 /* Waits for `ms`, to outlast any limit on retries. In real time it waits only `real_time_ms`, and reports that. */
 enum { LONG_OUTAGE_MS = 65000 };
@@ -66,7 +66,7 @@ void play_long_outage(struct play *, int64_t ms, int64_t real_time_ms);
 /* --- for the engine --- */
 
 /* Ends the run without a verdict or a score. */
-_Noreturn void play_cannot_run(struct play *, const char *why);
+[[noreturn]] void play_cannot_run(struct play *, const char *why);
 /* The test has its own code or script, and is not only a workload. */
 bool test_is_scripted(const struct test *);
 void phases_play_slot(struct play *, enum phase_slot);

@@ -26,11 +26,13 @@ struct scenario_limits {
 };
 
 /* `base` is the lab's randomized fault test. Strings go into the arena. */
+[[nodiscard]]
 int scenario_limits_read(struct scenario_limits *, const struct lab *, const struct test *base, struct arena *,
 	struct err *);
 /* The kinds that a lesson must allow for this one: a fault on one message is a special case of others. */
 unsigned scenario_limits_needed(int kind);
 /* Refuses a scenario that a correct node could fail. Sets *duration_ms to the time of its workload. */
+[[nodiscard]]
 int scenario_limits_check(const struct scenario_limits *, const struct scenario *, int64_t *duration_ms, struct err *);
 
 #endif

@@ -62,7 +62,7 @@ struct slice topology_request(struct play *, const char *topology);
  * The command line produces them and the run file stores them, so both are checked by the same code. */
 
 /* Fills in the options, with Maelstrom's defaults. They borrow from the settings. 0, or -1 and an error. */
-int maelstrom_settings_read(const json_t *settings, struct maelstrom_options *, struct err *);
+[[nodiscard]] int maelstrom_settings_read(const json_t *settings, struct maelstrom_options *, struct err *);
 /* "dlab maelstrom test -w echo --bin NODE --rate 10", for settings that could be read. */
 void maelstrom_settings_print(struct buf *, const json_t *settings, const char *bin);
 

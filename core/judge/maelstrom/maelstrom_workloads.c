@@ -13,9 +13,8 @@ enum { SETUP_MS = 5000, ECHO_TEXTS = 128, REGISTER_VALUES = 5, OPERATIONS_PER_KE
 
 /* --- echo, unique-ids --- */
 
-static void next_echo(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_echo(struct play *, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)p, (void)op, (void)arg;
 	buf_printf(body, "{\"type\":\"echo\",\"echo\":\"Please echo %d\"}", (int)rng_below(rng, ECHO_TEXTS));
 }
 
@@ -29,9 +28,8 @@ static void need_same_echo(struct play *p, const struct op *op)
 			.property = "integrity");
 }
 
-static void next_generate(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_generate(struct play *, struct op *, struct rng *, struct buf *body, void *)
 {
-	(void)p, (void)op, (void)rng, (void)arg;
 	buf_str(body, "{\"type\":\"generate\"}");
 }
 
@@ -56,10 +54,9 @@ static void begin_broadcast(struct play *p)
 	}
 }
 
-static void next_broadcast(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_broadcast(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
 	int64_t *sent = play_data(p);
-	(void)op, (void)arg;
 	if (rng_below(rng, 2))
 		buf_str(body, READ);
 	else
@@ -78,7 +75,7 @@ static void begin_registers(struct play *p)
 	play_set_data(p, arena_zero(play_arena(p), MAELSTROM_CLIENTS_MAX * sizeof(int64_t)));
 }
 
-static void next_register(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void next_register(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	int64_t *operations = play_data(p); /* so far, by group */
 	int size = 2 * play_nodes(p), clients = maelstrom_options_of(p)->clients, group = (op->client - 1) / size;
@@ -87,7 +84,6 @@ static void next_register(struct play *p, struct op *op, struct rng *rng, struct
 	bool reads = has_readers ? (op->client - 1) % size < play_nodes(p) : rng_below(rng, 2) == 0;
 	int value = (int)rng_below(rng, REGISTER_VALUES), from = (int)rng_below(rng, REGISTER_VALUES);
 	long long key = operations[group]++ / OPERATIONS_PER_KEY * groups + group;
-	(void)arg;
 	if (reads)
 		buf_printf(body, "{\"type\":\"read\",\"key\":%lld}", key);
 	else if (rng_below(rng, 3) == 0)

@@ -16,9 +16,8 @@ static const struct op *begin_transfer(struct play *p, int64_t round)
 	return play_send_body(p, -1, 0, slice_of(body), REPLY_MS);
 }
 
-static void read_bank(struct play *p, int64_t round)
+static void read_bank(struct play *p, int64_t)
 {
-	(void)round;
 	play_for(p, RESOLVE_MS);
 	bank_need_read(p);
 }

@@ -89,7 +89,7 @@ const struct event *bft_await_first_vote(struct generated *g, const char *type)
 	return trace_at(play_trace(g->play), g->steps[g->done - 1].seq);
 }
 
-_Noreturn void (bft_fail_first_vote)(struct play *p, const struct event *proposal, const char *type)
+[[noreturn]] void (bft_fail_first_vote)(struct play *p, const struct event *proposal, const char *type)
 {
 	(play_fail_as)(p, &no_vote, &(struct facts){ .at = { proposal->seq }, .text = { type }, .nodes = lane_bit(N4),
 		.subject = SUBJECT("node", "n4", proposal->seq),

@@ -28,7 +28,7 @@ const char *bft_signed(struct play *, const char *members, int author, const cha
 /* Delivers the steps so far, which end with a valid first proposal, and waits for n4's vote. Then returns NULL, or else
  * the proposal. */
 const struct event *bft_await_first_vote(struct generated *, const char *type);
-_Noreturn void bft_fail_first_vote(struct play *, const struct event *proposal, const char *type);
+[[noreturn]] void bft_fail_first_vote(struct play *, const struct event *proposal, const char *type);
 #define bft_fail_first_vote(p, ...) bft_fail_first_vote(CHECK_HERE(p), __VA_ARGS__)
 /* Both of the above. */
 void bft_need_first_vote(struct generated *, const char *type);

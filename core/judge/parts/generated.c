@@ -131,7 +131,7 @@ static const struct step *trigger_of(const struct generated *g, uint64_t seq)
 	return NULL;
 }
 
-_Noreturn void generated_fail_as(struct play *p, const struct generated *g, const struct wording *w, struct facts f)
+[[noreturn]] void generated_fail_as(struct play *p, const struct generated *g, const struct wording *w, struct facts f)
 {
 	struct wording told = *w;
 	const struct step *s = g ? trigger_of(g, f.at[0]) : NULL;

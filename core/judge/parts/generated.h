@@ -47,7 +47,7 @@ void generated_deliver(struct generated *);
 /* The step that this event delivered; NULL if there is none, or no history. */
 const struct step *generated_step_at(const struct generated *, const struct event *);
 /* FAIL_AS for the subject's message at[0]. With a history, the verdict also names the message that came just before. */
-_Noreturn void generated_fail_as(struct play *, const struct generated *, const struct wording *, struct facts);
+[[noreturn]] void generated_fail_as(struct play *, const struct generated *, const struct wording *, struct facts);
 #define FAIL_AFTER(p, g, wording, ...) generated_fail_as(CHECK_HERE(p), (g), (wording), (struct facts){ __VA_ARGS__ })
 
 /* Random draws. Use at most one per argument list, whose order of evaluation depends on the compiler. */

@@ -86,7 +86,7 @@ static struct reading read_clock(struct play *p, int node)
 	return reading_of(p, play_ask(p, node, EVENT));
 }
 
-static _Noreturn void fail_changed(struct play *p, const struct op *rejected, struct reading before,
+[[noreturn]] static void fail_changed(struct play *p, const struct op *rejected, struct reading before,
 	struct reading after)
 {
 	(play_fail_ops)(p, OPS(before.op, rejected, after.op), (struct finding){
@@ -148,22 +148,19 @@ void need_clock_unchanged(struct play *p, const char *const *requests)
 
 /* --- crashes during a save --- */
 
-static const struct op *request_event(struct play *p, int64_t round)
+static const struct op *request_event(struct play *p, int64_t)
 {
-	(void)round;
 	return play_send(p, play_nodes(p) - 1, EVENT);
 }
 
-static void record_event(struct play *p, int64_t round)
+static void record_event(struct play *p, int64_t)
 {
-	(void)round;
 	read_clock(p, play_nodes(p) - 1);
 }
 
 /* need_causes would also count the reply that a crash after a truncation takes back. */
-static void need_clock_recovered(struct play *p, int64_t round)
+static void need_clock_recovered(struct play *p, int64_t)
 {
-	(void)round;
 	int node = play_nodes(p) - 1;
 	const struct op *last = NULL;
 	FOR_OPS(op, p, NULL)

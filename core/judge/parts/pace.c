@@ -31,9 +31,8 @@ int64_t pace_election_ms(struct play *p, int64_t usual_ms)
 	return usual_ms * (timeout_ms < LONGEST_ELECTION_MS ? timeout_ms : LONGEST_ELECTION_MS) / TYPICAL_ELECTION_MS;
 }
 
-void pace_await_timeouts(struct play *p, lane_set unused, int64_t usual_ms)
+void pace_await_timeouts(struct play *p, lane_set, int64_t usual_ms)
 {
-	(void)unused;
 	play_for(p, pace_election_ms(p, usual_ms));
 }
 

@@ -337,7 +337,7 @@ static void claim_attempts(struct play *p, struct finding *f, const struct proxi
 	finding_add_claim(f, last);
 }
 
-_Noreturn void (fail_reply)(struct play *p, const struct op *op, struct finding f)
+[[noreturn]] void (fail_reply)(struct play *p, const struct op *op, struct finding f)
 {
 	f.subject = proxy_subject(p, op);
 	if (proxied(op) && proxied(op)->attempts)
@@ -346,7 +346,7 @@ _Noreturn void (fail_reply)(struct play *p, const struct op *op, struct finding 
 	(play_fail_ops)(p, OPS(op), f);
 }
 
-_Noreturn void (fail_attempt)(struct play *p, const struct proxied_call *call, struct finding f)
+[[noreturn]] void (fail_attempt)(struct play *p, const struct proxied_call *call, struct finding f)
 {
 	f.subject = proxy_subject(p, call->op);
 	claim_attempts(p, &f, call, true);

@@ -97,10 +97,10 @@ struct finding_subject proxy_subject(struct play *, const struct op *);
 /* "answered call_ok", "answered error 11" */
 const char *proxy_outcome(struct play *, const struct op *);
 /* Fails with a finding about the reply to a call or a job. Its claims are the attempts and that reply. */
-_Noreturn void fail_reply(struct play *, const struct op *, struct finding);
+[[noreturn]] void fail_reply(struct play *, const struct op *, struct finding);
 #define fail_reply(p, ...) fail_reply(CHECK_HERE(p), __VA_ARGS__)
 /* Fails with a finding about the call's latest attempt. Its claims are that and the first. */
-_Noreturn void fail_attempt(struct play *, const struct proxied_call *, struct finding);
+[[noreturn]] void fail_attempt(struct play *, const struct proxied_call *, struct finding);
 #define fail_attempt(p, ...) fail_attempt(CHECK_HERE(p), __VA_ARGS__)
 
 #endif

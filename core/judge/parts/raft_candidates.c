@@ -4,9 +4,8 @@
 #include "judge/play/situation.h"
 #include "pace.h"
 
-static bool is_candidate(struct play *p, void *node)
+static bool is_candidate(struct play *, void *node)
 {
-	(void)p;
 	return ((const struct raft_node *)node)->role == RAFT_CANDIDATE;
 }
 

@@ -38,9 +38,8 @@ bool write_crash_disarm(struct play *p, int node)
 	return !play_is_up(p, node);
 }
 
-void write_crashes_in_storm(struct play *p, lane_set unused, int64_t unused_n)
+void write_crashes_in_storm(struct play *p, lane_set, int64_t)
 {
-	(void)unused, (void)unused_n;
 	if (write_crash_is_supported(p))
 		storm_add_strategy(p, &strategy_write_crashes);
 	if (swarm_option(p, "lost state"))

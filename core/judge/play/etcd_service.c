@@ -145,11 +145,10 @@ static void wake_watches(struct play *p)
 }
 
 /* After any change, and when a lease is due. */
-static void update_model(struct play *p, void *arg)
+static void update_model(struct play *p, void *)
 {
 	struct etcd_service *s = p->etcd;
 	int64_t next_ns = etcd_model_expire(s->model, play_now(p));
-	(void)arg;
 	if (next_ns != INT64_MAX && (next_ns < s->expiry_ns || s->expiry_ns <= play_now(p))) {
 		s->expiry_ns = next_ns;
 		play_agenda_add(p, next_ns, update_model, NULL);
@@ -234,15 +233,13 @@ struct slot {
 	const json_t *response;
 };
 
-static void fill_slot(struct play *p, const json_t *response, void *slot)
+static void fill_slot(struct play *, const json_t *response, void *slot)
 {
-	(void)p;
 	((struct slot *)slot)->response = response;
 }
 
-static bool is_filled(struct play *p, void *slot)
+static bool is_filled(struct play *, void *slot)
 {
-	(void)p;
 	return ((const struct slot *)slot)->response != NULL;
 }
 

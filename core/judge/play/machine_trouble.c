@@ -125,7 +125,7 @@ bool run_attempt_end(struct play *p, const struct run_attempt *attempt, bool fab
 	return false;
 }
 
-static _Noreturn void end_timed_out(struct play *p, const char *rule, const char *why)
+[[noreturn]] static void end_timed_out(struct play *p, const char *rule, const char *why)
 {
 	p->result->timed_out = true;
 	play_undecided(p, rule, why);
@@ -161,7 +161,7 @@ void play_check_real_time(struct play *p, int64_t limit_ns, const char *setting)
 	play_inconclusive(p, took);
 }
 
-_Noreturn void play_starved(struct play *p, int node)
+[[noreturn]] void play_starved(struct play *p, int node)
 {
 	p->result->start_failed = p->phase == PLAY_STARTING;
 	end_timed_out(p, RULE_MACHINE_TOO_SLOW, play_text(p, "%s %s, because the machine is busy. Run the test again with "

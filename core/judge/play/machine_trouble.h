@@ -31,9 +31,9 @@ void run_repeats_report(const struct run_repeats *, struct result *);
 /* Ends the run without a verdict once it has used up its real time. `setting` says where the limit is set, or is "". */
 void play_check_real_time(struct play *, int64_t limit_ns, const char *setting);
 /* Like play_unknown, with a rule of its own. */
-_Noreturn void play_undecided(struct play *, const char *rule, const char *why);
+[[noreturn]] void play_undecided(struct play *, const char *rule, const char *why);
 /* Ends the run without a verdict. */
-_Noreturn void play_starved(struct play *, int node);
+[[noreturn]] void play_starved(struct play *, int node);
 
 /* --- run_time.c: divides the real time of a simulated run between its nodes and a busy machine.
  *

@@ -9,7 +9,7 @@ void missing_node_set_run(struct play *p)
 	running = p;
 }
 
-_Noreturn void missing_node(void)
+[[noreturn]] void missing_node(void)
 {
 	assert(running);
 	play_unknown(running, play_is_partial(running) ? "with a fault omitted, the next step has no node to act on" :

@@ -9,6 +9,6 @@ struct play;
 
 /* The run that this thread is playing, or NULL. Steps such as lane_first are not given it. */
 void missing_node_set_run(struct play *);
-_Noreturn void missing_node(void);
+[[noreturn]] void missing_node(void);
 
 #endif

@@ -11,7 +11,7 @@ static const char *type_of(struct play *p, const struct event *e)
 	return play_quote(p, trace_type_name(play_trace(p), e->type));
 }
 
-_Noreturn void (fail_field)(struct play *p, const struct event *e, struct slice object, const char *key,
+[[noreturn]] void (fail_field)(struct play *p, const struct event *e, struct slice object, const char *key,
 	const char *type)
 {
 	const struct event *sent = e->msg ? trace_message(play_trace(p), e->msg) : e;

@@ -82,7 +82,7 @@ void play_skip(struct play *p, const char *what, const char *why)
 	json_decref(one);
 }
 
-_Noreturn void play_too_slow(struct play *p, const char *why)
+[[noreturn]] void play_too_slow(struct play *p, const char *why)
 {
 	p->result->timed_out = !play_time_is_exact(p);
 	play_inconclusive(p, why);

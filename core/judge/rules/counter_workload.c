@@ -23,9 +23,8 @@ void counter_write_add(struct op *op, struct buf *body, int64_t delta)
 	buf_printf(body, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta);
 }
 
-void pn_counter_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void pn_counter_next(struct play *, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)p, (void)arg;
 	if (rng_below(rng, 2))
 		buf_str(body, COUNTER_READ);
 	else
@@ -33,9 +32,8 @@ void pn_counter_next(struct play *p, struct op *op, struct rng *rng, struct buf 
 }
 
 /* Maelstrom drops the negative half of the adds, which leaves two reads for each add. */
-void g_counter_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void g_counter_next(struct play *, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)p, (void)arg;
 	if (rng_below(rng, 3))
 		buf_str(body, COUNTER_READ);
 	else

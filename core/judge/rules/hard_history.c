@@ -65,7 +65,7 @@ static const char *what_to_change(struct play *p)
 	return "Try another --seed";
 }
 
-static _Noreturn void give_up(struct play *p, const struct lin_history *h)
+[[noreturn]] static void give_up(struct play *p, const struct lin_history *h)
 {
 	size_t unknown = count_ops(h, lin_is_maybe);
 	play_unknown(p, play_text(p, "%zu operations, %zu of them with an unknown outcome, have too many orders to search. "

@@ -112,11 +112,10 @@ static void assign(struct play *p, struct op *op, struct rng *rng, struct buf *b
 }
 
 /* op->extra is the process. */
-void kafka_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void kafka_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
 	struct clients *all = clients_of(p);
 	struct consumer *c = &all->consumer[op->client];
-	(void)arg;
 	if ((!op->before && rng_below(rng, CRASH_ONE_IN) == 0) || !c->process)
 		*c = (struct consumer){ .process = ++all->processes };
 	op->extra = c->process;
@@ -132,9 +131,8 @@ void kafka_next(struct play *p, struct op *op, struct rng *rng, struct buf *body
 	}
 }
 
-int64_t kafka_again(struct play *p, struct op *op, void *arg)
+int64_t kafka_again(struct play *p, struct op *op, void *)
 {
-	(void)arg;
 	return strcmp(op->f, "poll") == 0 && kafka_messages(p, op).n ? 0 : -1;
 }
 

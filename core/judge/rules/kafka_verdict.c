@@ -343,7 +343,7 @@ static const char *hint_of(struct play *p, const struct kafka_report *r, const s
 	return verdicts[r->anomaly].hint;
 }
 
-static _Noreturn void fail(struct play *p, const struct kafka_report *r)
+[[noreturn]] static void fail(struct play *p, const struct kafka_report *r)
 {
 	const struct op *op = history_at(play_history(p), r->op->index);
 	const struct op *other = r->other ? history_at(play_history(p), r->other->index) : op;

@@ -120,7 +120,7 @@ static const struct op *same_token_before(struct play *p, const struct op *write
 	return same;
 }
 
-static _Noreturn void fail_session(const struct checker *c, const struct access *earlier, const struct access *read)
+[[noreturn]] static void fail_session(const struct checker *c, const struct access *earlier, const struct access *read)
 {
 	struct play *p = c->p;
 	uint64_t kill = 0;

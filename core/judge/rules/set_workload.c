@@ -21,9 +21,8 @@ void g_set_begin(struct play *p)
 	play_set_data(p, arena_zero(play_arena(p), sizeof(int64_t)));
 }
 
-void g_set_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void g_set_next(struct play *p, struct op *, struct rng *rng, struct buf *body, void *)
 {
-	(void)op, (void)arg;
 	int64_t *added = play_data(p);
 	if (rng_below(rng, 2))
 		buf_str(body, G_SET_READ);
@@ -60,7 +59,7 @@ static struct set_read take_read(struct arena *a, const struct op *op, const str
 		.ret_ns = op->return_ns, .values = values, .n = n };
 }
 
-static _Noreturn void fail_lost(struct play *p, const struct set_report *r, const struct set_value *v,
+[[noreturn]] static void fail_lost(struct play *p, const struct set_report *r, const struct set_value *v,
 	const struct op *add, const struct op *read)
 {
 	FAIL_OPS(p, OPS(add, read), .rule = "eventual consistency: no element is lost", .kind = FINDING_LIVENESS,

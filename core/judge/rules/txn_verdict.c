@@ -272,7 +272,7 @@ static struct finding_subject subject_of(struct play *p, const struct txn_anomal
 		keys ? keys : play_text(p, "%lld", (long long)first), 0);
 }
 
-_Noreturn void fail_txn_anomaly(struct play *p, const struct txn_model *model, const struct txn_case *c,
+[[noreturn]] void fail_txn_anomaly(struct play *p, const struct txn_model *model, const struct txn_case *c,
 	const struct txn_anomaly *x, const char *hint)
 {
 	const struct anomaly_text *w = wording_of(x);

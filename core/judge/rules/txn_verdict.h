@@ -9,7 +9,7 @@
 #define TXN_SOURCE_ELLE "Elle: "
 
 /* Each transaction's `index` is its place in the play's history. hint NULL: general advice on that kind of anomaly. */
-_Noreturn void fail_txn_anomaly(struct play *, const struct txn_model *, const struct txn_case *,
+[[noreturn]] void fail_txn_anomaly(struct play *, const struct txn_model *, const struct txn_case *,
 	const struct txn_anomaly *, const char *hint);
 
 #endif

@@ -109,9 +109,8 @@ static void write_request(struct buf *b, const struct txn_workload *o, const str
 	buf_str(b, aborts ? ",[\"abort\",null,null]]}" : "]}");
 }
 
-void txn_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+void txn_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *)
 {
-	(void)arg;
 	struct txn_run *run = play_data(p);
 	struct record *r = op->data = record_new(p, (size_t)rng_between(rng, 1, run->options.max_txn_length));
 	for (size_t i = 0; i < r->txn.micro_n; i++)
@@ -271,7 +270,7 @@ static void drop_reads(struct record *r)
 	r->txn.micro_n = kept;
 }
 
-static _Noreturn void fail_format(struct play *p, const struct op *op, const char *expected, const char *hint)
+[[noreturn]] static void fail_format(struct play *p, const struct op *op, const char *expected, const char *hint)
 {
 	(play_fail_ops)(p, OPS(op), (struct finding){
 		.rule = "reply format: txn_ok returns the transaction with its reads filled in", .kind = FINDING_OTHER,

@@ -40,7 +40,7 @@ struct fault_schedule {
 /* The lab's workload number `index`, from 0. False if it has fewer. */
 bool schedule_workload_at(const struct lab *, size_t index, struct schedule_workload *);
 /* 0, or -1 and an error. */
-int fault_schedule_parse(struct fault_schedule *, const struct lab *, const char *text, struct err *);
+[[nodiscard]] int fault_schedule_parse(struct fault_schedule *, const struct lab *, const char *text, struct err *);
 const char *schedule_kind_name(enum schedule_fault_kind); /* static */
 /* A message type as it appears in a point: truncated, and with "_" for characters that a shell or the syntax uses. */
 void schedule_label(char out[SCHEDULE_LABEL_MAX], struct slice type);

@@ -90,10 +90,9 @@ static void *begin(struct play *p, const struct search *search)
 	return s;
 }
 
-static void end(struct play *p, void *state)
+static void end(struct play *, void *state)
 {
 	struct held_messages *s = state;
-	(void)p;
 	for (int i = 0; i < s->holds; i++)
 		s->hold[i].awaits_release = false;
 }

@@ -88,9 +88,8 @@ static void *begin(struct play *p, const struct search *search)
 	return s;
 }
 
-static void end(struct play *p, void *state)
+static void end(struct play *, void *state)
 {
-	(void)p;
 	((struct interruption *)state)->has_ended = true;
 }
 

@@ -94,9 +94,8 @@ static void *begin(struct play *p, const struct search *search)
 	return s;
 }
 
-static void end(struct play *p, void *state)
+static void end(struct play *, void *state)
 {
-	(void)p;
 	((struct lost_state *)state)->has_ended = true;
 }
 

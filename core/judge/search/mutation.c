@@ -72,9 +72,8 @@ static bool is_signature(const json_t *j, const char *key)
 		(strcmp(key, "sig") == 0 || strcmp(key, "sigs") == 0 || strcmp(key, "chain") == 0);
 }
 
-static bool is_signed_object(const json_t *j, const char *key)
+static bool is_signed_object(const json_t *j, const char *)
 {
-	(void)key;
 	return json_string_length(json_get(j, "sig")) || json_object_size(json_get(j, "sigs"));
 }
 

@@ -50,7 +50,9 @@ static const struct event *provoked_by(const struct trace *t, const struct event
 /* A message that met a partition or a crashed node is wanted too: its receiver has never acted on it. */
 static bool is_arrival(const struct event *e)
 {
-	return e->kind == EVENT_RECV ? !event_is_duplicate(e) : e->kind == EVENT_DROP && (e->why == DROP_CUT || e->why == DROP_DEAD);
+	if (e->kind == EVENT_RECV)
+		return !event_is_duplicate(e);
+	return e->kind == EVENT_DROP && (e->why == DROP_CUT || e->why == DROP_DEAD);
 }
 
 /* The SEND, if the event is the arrival of a wanted message. */

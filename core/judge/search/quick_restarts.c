@@ -20,10 +20,9 @@ struct quick_restarts {
 	int64_t sends_left; /* before the second crash */
 };
 
-static void arm(struct play *p, void *state)
+static void arm(struct play *, void *state)
 {
 	struct quick_restarts *s = state;
-	(void)p;
 	s->phase = AWAITING_SEND;
 }
 

@@ -14,7 +14,7 @@ char *lab_search_folder(void);
 void lab_search(const char *command, void (*warn)(const struct err *));
 /* From now on, child dlab processes load the labs in these folders and no others, wherever they start. The folders are
  * absolute and end with NULL. Fails if LABS_VARIABLE cannot hold one. */
-int lab_search_restrict(const char *const *folders, struct err *);
+[[nodiscard]] int lab_search_restrict(const char *const *folders, struct err *);
 /* Whether this process or an ancestor has called lab_search_restrict. */
 bool lab_search_is_restricted(void);
 /* Lets a child dlab find the lab in this absolute folder, wherever it starts. False if the path has a colon. */

@@ -15,7 +15,7 @@ struct scenario_set {
 };
 
 /* Reads and checks a file. */
-int scenario_set_add(struct scenario_set *, const char *path, struct err *);
+[[nodiscard]] int scenario_set_add(struct scenario_set *, const char *path, struct err *);
 /* A copy of the lab whose tests are its scenarios, after its own if `own_tests`. Valid until scenario_set_done. The lab
  * itself if it has no scenario. */
 const struct lab *scenario_set_lab(struct scenario_set *, const struct lab *, bool own_tests);

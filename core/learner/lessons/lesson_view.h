@@ -34,9 +34,9 @@ enum lesson_question { LESSON_GUESS, LESSON_BREAK_IT };
 /* The view that the current folder's workspace asks for. Without a valid workspace, the whole lesson. */
 struct lesson_view lesson_view_here(void);
 /* Appends the lesson's source in the view's language, without the sections that the view leaves out. */
-int lesson_source(const struct lab *, const struct lesson_view *, struct buf *, struct err *);
+[[nodiscard]] int lesson_source(const struct lab *, const struct lesson_view *, struct buf *, struct err *);
 /* Appends the lesson as Markdown for markdown_print(). */
-int lesson_for_terminal(const struct lab *, const struct lesson_view *, struct buf *, struct err *);
+[[nodiscard]] int lesson_for_terminal(const struct lab *, const struct lesson_view *, struct buf *, struct err *);
 /* Appends a question of a part and its answer, as Markdown. `part` is from the source. False if it has no answer. */
 bool lesson_answer(struct slice part, enum lesson_question, struct buf *);
 

@@ -44,7 +44,7 @@ bool manual_has(const struct manual *, const char *topic);
 /* Whether `dlab guide WORD` shows a topic or a stage. A lab of that name would hide it. */
 bool names_topic_or_stage(const char *word);
 /* Appends the Markdown of a page, or of an alias's section; 0, or -1 and an error. */
-int manual_read(const char *topic, struct buf *, struct err *);
+[[nodiscard]] int manual_read(const char *topic, struct buf *, struct err *);
 /* A terminal cannot follow links. Adds `dlab guide TOPIC` after each link to a page that its text does not name. */
 void manual_name_links(struct buf *markdown);
 const struct manual_group *manual_group_of(const char *topic);
@@ -58,7 +58,7 @@ void sdk_reference_filter(struct slice page, const struct language *, struct buf
 void sdk_reference_note_missing(const struct language *, struct buf *markdown);
 
 /* Appends the manual's page, adapted in both ways. */
-int sdk_reference_read(const struct language *, struct buf *markdown, struct err *);
+[[nodiscard]] int sdk_reference_read(const struct language *, struct buf *markdown, struct err *);
 
 /* --- section_index.c: a full-text index of sections, in memory. SQLite's FTS5 stems the words and ranks them by
  * BM25 --- */
@@ -82,7 +82,7 @@ struct section_index *section_index_open(void);
 void section_index_add(struct section_index *, const struct indexed_section *);
 /* Calls `found` for the best sections, best first. The query is words between spaces, and has no operators. Returns
  * 1 if a section has all its words, 0 if none has, or -1 and an error. One query per index. */
-int section_index_search(struct section_index *, const char *query,
+[[nodiscard]] int section_index_search(struct section_index *, const char *query,
 	void (*found)(void *ctx, const struct indexed_section *), void *ctx, struct err *);
 void section_index_close(struct section_index *);
 

@@ -18,7 +18,7 @@ struct choice {
 
 /* A missing or damaged file is no choice. Most callers want road_choice. */
 struct choice choice_read(const struct workspace *);
-int choice_write(const struct workspace *, const struct choice *, struct err *);
+[[nodiscard]] int choice_write(const struct workspace *, const struct choice *, struct err *);
 /* Picking an elective, or any lab on the way along the short route, keeps the place on the main path. Otherwise picking
  * a lab of the main path drops the elective. */
 void choice_pick(struct choice *, const struct lab *);

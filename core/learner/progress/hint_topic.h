@@ -27,14 +27,14 @@ struct topic {
 };
 
 /* Completes a topic that has its lab and test. `phase` may be NULL. */
-int hint_topic_load(struct topic *t, const struct workspace *w, const char *phase, struct err *e);
+[[nodiscard]] int hint_topic_load(struct topic *t, const struct workspace *w, const char *phase, struct err *e);
 void hint_topic_done(struct topic *t);
 /* A missing or broken memory is an empty one: it is worth no more. */
 json_t *hint_memory_read(const struct workspace *w);
-int hint_memory_write(const struct workspace *w, const json_t *doc, struct err *e);
-int hint_memory_check(const struct workspace *w, const json_t *memory, struct err *e);
+[[nodiscard]] int hint_memory_write(const struct workspace *w, const json_t *doc, struct err *e);
+[[nodiscard]] int hint_memory_check(const struct workspace *w, const json_t *memory, struct err *e);
 /* Notes in the lab's memory that the learner has asked for this, such as a step of the lesson. */
-int hint_memory_note(const struct workspace *w, const struct lab *, const char *key, struct err *e);
+[[nodiscard]] int hint_memory_note(const struct workspace *w, const struct lab *, const char *key, struct err *e);
 const struct hints *hint_next_section(const json_t *memory, const struct topic *t);
 /* Returns the level that was asked for, or the one after the last that was seen, and notes it as seen. */
 int hint_take_level(json_t *memory, const struct topic *t, const struct hints *h, int64_t asked);
@@ -49,6 +49,7 @@ char *failed_run_field(const struct workspace *w, const char *name, const char *
 
 /* Appends the test's hints as Markdown: the next one, which then counts as seen, above those seen before.
  * An error if the test is NULL or has no hints. */
+[[nodiscard]]
 int hint_reveal(const struct workspace *, const struct lab *, const struct test *, struct buf *, struct err *);
 /* Adds a hint's Markdown, in the workspace's language and words. */
 void hint_add_text(struct buf *, const struct topic *, struct slice hint);

@@ -155,7 +155,7 @@ struct choice road_choice(const struct workspace *w, struct progress *p)
 	c.former_path = false;
 	if (upgraded) {
 		keep_place(&c, w, p);
-		choice_write(w, &c, &ignored);
+		(void)choice_write(w, &c, &ignored);
 	}
 	return c;
 }
@@ -247,6 +247,6 @@ bool road_follow(const struct workspace *w, struct progress *p, const struct lab
 	const struct lab *before = c.working;
 	c.working = road.lab == lab ? NULL : lab;
 	if (c.working != before)
-		choice_write(w, &c, &ignored);
+		(void)choice_write(w, &c, &ignored);
 	return true;
 }

@@ -92,7 +92,7 @@ struct study {
 
 /* Opens the workspace here, at the place that `dlab next` shows. `lab` is NULL if every lab is done. Runs nothing.
  * Call study_close even after an error. */
-int study_open(struct study *, struct err *);
+[[nodiscard]] int study_open(struct study *, struct err *);
 void study_close(struct study *);
 
 /* These stop the round. The first goes to the lab's current part, or to its first if the lab is done.
@@ -102,7 +102,7 @@ void study_go(struct study *, struct study_place);
 /* Reads the recorded results again, and finds `next`. */
 void study_refresh(struct study *);
 /* Adds the lab's starter if the workspace lacks it. */
-int study_need_starter(struct study *, struct err *);
+[[nodiscard]] int study_need_starter(struct study *, struct err *);
 bool study_is_finished(const struct study *, const struct lab *);
 bool study_is_current(const struct study *, const struct study_test *);
 /* Whether a round rechecks it. */

@@ -181,7 +181,7 @@ static char *bench_command(const struct lab *lab)
 	static const char start[] = "\n    dlab bench ";
 	struct lesson_view view = lesson_view_here();
 	struct buf source = BUF_EMPTY;
-	lesson_source(lab, &view, &source, &(struct err){ "" });
+	(void)lesson_source(lab, &view, &source, &(struct err){ "" });
 	struct slice section = guide_section(slice_of(buf_cstr(&source)), LESSON_SPEED);
 	const char *at = section.n ? memmem(section.s, section.n, start, strlen(start)) : NULL;
 	at = at ? at + strspn(at, "\n ") : NULL;

@@ -299,7 +299,8 @@ void study_prebuild(struct study *s)
 		return;
 	s->prebuilt = s->lab;
 	if (lab_awaits_first_go_build(&s->w, s->lab))
-		test_process_start(&s->prebuild, (const char *[]){ s->lab->id, NULL }, TEST_PREBUILD, &(struct err){ "" });
+		(void)test_process_start(&s->prebuild, (const char *[]){ s->lab->id, NULL }, TEST_PREBUILD,
+			&(struct err){ "" });
 }
 
 /* All files are compared before a round, in case one is still being written. They are also compared after each

@@ -17,7 +17,7 @@ struct test_process {
 };
 
 /* Replaces any earlier process. `words` are the arguments of `dlab test`, and end with NULL. */
-int test_process_start(struct test_process *, const char *const *words, enum test_mode, struct err *);
+[[nodiscard]] int test_process_start(struct test_process *, const char *const *words, enum test_mode, struct err *);
 /* Never waits. True if the process has written something or has ended. */
 bool test_process_poll(struct test_process *);
 /* The next event that has arrived, valid until the next poll. */

@@ -98,31 +98,27 @@ static void end_code(struct translator *t, void (*replace)(struct translator *))
 
 /* --- md4c's callbacks --- */
 
-static int enter_block(MD_BLOCKTYPE type, void *detail, void *ctx)
+static int enter_block(MD_BLOCKTYPE, void *, void *ctx)
 {
-	(void)type, (void)detail;
 	end_sentence(ctx);
 	return 0;
 }
 
-static int leave_block(MD_BLOCKTYPE type, void *detail, void *ctx)
+static int leave_block(MD_BLOCKTYPE type, void *, void *ctx)
 {
-	(void)detail;
 	if (type == MD_BLOCK_CODE)
 		end_code(ctx, replace_block);
 	end_sentence(ctx);
 	return 0;
 }
 
-static int enter_span(MD_SPANTYPE type, void *detail, void *ctx)
+static int enter_span(MD_SPANTYPE, void *, void *)
 {
-	(void)type, (void)detail, (void)ctx;
 	return 0;
 }
 
-static int leave_span(MD_SPANTYPE type, void *detail, void *ctx)
+static int leave_span(MD_SPANTYPE type, void *, void *ctx)
 {
-	(void)detail;
 	if (type == MD_SPAN_CODE)
 		end_code(ctx, replace_span);
 	return 0;

@@ -17,15 +17,16 @@ bool workspace_lacks_program(const char *folder, const struct language *, const 
 /* Creates the lab's starter if the lab is new or its folder is empty, adds its entry if dlab.json lacks it, and says so
  * on stderr. Does nothing without a dlab.json, or if that names no language with starters. A program that is missing
  * among other files may have been renamed, which is an error. */
-int workspace_need_lab(struct workspace *, const struct lab *, struct err *);
+[[nodiscard]] int workspace_need_lab(struct workspace *, const struct lab *, struct err *);
 /* The same for a command that runs the program. If that is gone, a starter must not be graded in its place. */
-int workspace_need_program(struct workspace *, const struct lab *, struct err *);
+[[nodiscard]] int workspace_need_program(struct workspace *, const struct lab *, struct err *);
 /* Adds the files that the language's build tool needs for a lab, if `entry` has the starter's commands. */
+[[nodiscard]]
 int workspace_register_lab(const char *root, const struct language *, const struct lab *, const json_t *entry,
 	struct err *);
 /* Copies the SDK files that the folder lacks. `home` is dlab_home(). */
-int workspace_copy_sdk(const char *home, const struct language *, const char *folder, struct err *);
+[[nodiscard]] int workspace_copy_sdk(const char *home, const struct language *, const char *folder, struct err *);
 /* Writes the folder's dlab.json, with a line for each lab. */
-int workspace_write(const char *folder, const json_t *doc, struct err *);
+[[nodiscard]] int workspace_write(const char *folder, const json_t *doc, struct err *);
 
 #endif

@@ -7,13 +7,16 @@
 #include "base/compare.h"
 #include "process/guard.h"
 #include "process/rough_clock.h"
-#include "fork_server_source.h" /* made from fork_server.py */
+
+static const unsigned char fork_server_source[] = {
+#embed "fork_server.py"
+};
 
 enum { REQUEST_BYTES = 60000 /* as in fork_server.py */, ANSWER_LIMIT_MS = 10000, FDS_MAX = 3 };
 
 struct slice fork_server_program(void)
 {
-	return (struct slice){ fork_server_source, sizeof fork_server_source };
+	return (struct slice){ (const char *)fork_server_source, sizeof fork_server_source };
 }
 
 static size_t find_own_variables(char *const *env)

@@ -9,7 +9,10 @@
 #include "preload/checkpoint_protocol.h"
 #include "fork_server.h"
 #include "process/preload_library.h"
-#include "checkpoint_library.h" /* made from core/preload/checkpoint*.c */
+
+static const unsigned char checkpoint_library[] = {
+#embed <checkpoint.so> /* built from core/preload */
+};
 
 enum {
 	RUNS_BEFORE_REUSE = 4, /* a checkpoint costs about as much as a start, so a few runs are faster without */
@@ -49,7 +52,7 @@ struct node_pool {
 	struct pooled process[PROCESSES_MAX];
 };
 
-static const struct slice library = { checkpoint_library, sizeof checkpoint_library };
+static const struct slice library = { (const char *)checkpoint_library, sizeof checkpoint_library };
 
 static struct stat version_of(const char *path)
 {

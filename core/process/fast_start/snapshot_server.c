@@ -10,7 +10,10 @@
 #include "process/guard.h"
 #include "process/rough_clock.h"
 #include "vtime/snapshot.h"
-#include "fork_plan_source.h" /* made from fork_plan.py */
+
+static const unsigned char fork_plan_source[] = {
+#embed "fork_plan.py" suffix(, 0)
+};
 
 enum { LOCKSTEP, VIRTUAL_TIME, MODES };
 static const char *const mode_names[MODES] = { "lockstep", "vtime" }; /* as in fork_plan.py and fork_server.py */
@@ -96,7 +99,7 @@ static bool run_planner(const struct snapshot_servers *all, const struct snapsho
 	while (strcmp(all->argv[n], "-") != 0)
 		n++;
 	char isolated[] = "-I", inline_source[] = "-c", *mode = xstrdup(mode_names[mode_of(start)]);
-	char *source = xasprintf("%.*s", (int)sizeof fork_plan_source, fork_plan_source), *script = all->argv[n + 1];
+	char *source = xstrdup((const char *)fork_plan_source), *script = all->argv[n + 1];
 	char **argv = xcalloc(n + 6, sizeof *argv), **env = fork_server_env(start->spec->env);
 	memcpy(argv, all->argv, n * sizeof *argv);
 	if (start->sandbox)

@@ -75,31 +75,28 @@ struct rerun_job {
 	char **difference;
 };
 
-static void summarize(void *ctx, const struct trace *t, const struct history *h)
+static void summarize(void *ctx, const struct trace *t, const struct history *)
 {
 	const struct rerun_job *r = ctx;
 	const struct network *n = &r->spec.test->network;
 	bool is_set = n->mean_ns || n->jitter_ns || n->dist || n->loss_million || n->dup_million || n->reorder_million ||
 		n->rate_bps || n->in_order;
-	(void)h;
 	if (r->original && trace_hash(t) != r->original->hash)
 		*r->difference = difference_from_file(r->run_file, t);
 	if (r->summary)
 		fault_summary_read(r->summary, t, is_set ? n : &LAB_NETWORK, r->until_ns);
 }
 
-static void make_rerun(const void *ctx, size_t i, struct job *j)
+static void make_rerun(const void *ctx, size_t, struct job *j)
 {
-	(void)i;
 	j->spec = ((const struct rerun_job *)ctx)->spec;
 	j->spec.cold_reason = "the run repeats a failure";
 	j->keep = summarize;
 	j->keep_ctx = (void *)(uintptr_t)ctx;
 }
 
-static bool rerun_ended(void *ctx, size_t i, struct job *j)
+static bool rerun_ended(void *ctx, size_t, struct job *j)
 {
-	(void)i;
 	((struct rerun_job *)ctx)->result = j->result;
 	j->result = (struct result){ 0 };
 	return true;
@@ -279,7 +276,7 @@ static void store_words(const char *run_file, const struct result *r)
 	const struct store_pair pairs[] = { { STORE_RULE, slice_of(r->rule) }, { STORE_SOURCE, slice_of(r->source) },
 		{ STORE_EXPECTED, slice_of(r->expected) }, { STORE_SEEN, slice_of(r->seen) }, { STORE_HINT, slice_of(r->hint) },
 		{ STORE_EXPLANATION, buf_as_slice(&explanation) } };
-	store_amend_verdict(run_file, &(struct store_meta){ .pairs = pairs, .pairs_n = ARRAY_LEN(pairs),
+	(void)store_amend_verdict(run_file, &(struct store_meta){ .pairs = pairs, .pairs_n = ARRAY_LEN(pairs),
 		.evidence = r->evidence, .evidence_n = EVIDENCE_MAX }, &(struct err){ "" });
 	buf_done(&explanation);
 }

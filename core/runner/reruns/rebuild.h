@@ -30,7 +30,7 @@ bool isolated_tool_run(const struct run_spec *, char *const *argv, size_t limit,
  * the modification time of what it made. If the learner has built since, the lab is built again in a copy. */
 
 /* As workspace_build, and keeps the messages. They are printed when the build has ended. */
-int build_and_keep_warnings(const struct workspace *, const char *lab, run_command *, struct err *);
+[[nodiscard]] int build_and_keep_warnings(const struct workspace *, const char *lab, run_command *, struct err *);
 /* Fills the cache of `go vet`, whose first run analyzes the standard library. */
 void build_warnings_prepare(const char *package_folder, run_command *);
 /* Adds the first few to a failure's explanation. For Go they come from `go vet`. */

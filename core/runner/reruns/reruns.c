@@ -43,15 +43,13 @@ struct trial {
 	enum verdict verdict;
 };
 
-static void make_trial(const void *ctx, size_t i, struct job *j)
+static void make_trial(const void *ctx, size_t, struct job *j)
 {
-	(void)i;
 	j->spec = *((const struct trial *)ctx)->spec;
 }
 
-static bool trial_ended(void *ctx, size_t i, struct job *j)
+static bool trial_ended(void *ctx, size_t, struct job *j)
 {
-	(void)i;
 	((struct trial *)ctx)->verdict = j->result.verdict;
 	return true;
 }
@@ -87,7 +85,7 @@ static void store_advice(const char *run_file, const struct result *r)
 	const struct store_pair pairs[] = { { STORE_EXPLANATION, buf_as_slice(&explanation) },
 		{ STORE_HINT, slice_of(r->hint ? r->hint : "") } };
 	if (run_file)
-		store_amend(run_file, pairs, ARRAY_LEN(pairs), STORE_SAME_EVIDENCE, &(struct err){ "" });
+		(void)store_amend(run_file, pairs, ARRAY_LEN(pairs), STORE_SAME_EVIDENCE, &(struct err){ "" });
 	buf_done(&explanation);
 }
 
@@ -123,9 +121,8 @@ static bool placeholders_may_matter(struct rerun_case *c)
 	return c->is_doubted || pass_may_be_luck(c);
 }
 
-static void forbid_placeholders(const struct rerun_case *c, struct run_spec *again)
+static void forbid_placeholders(const struct rerun_case *, struct run_spec *)
 {
-	(void)c, (void)again;
 	writes_allow_placeholders(false);
 }
 
@@ -146,9 +143,8 @@ static bool may_expect_n0(struct rerun_case *c)
 	return has_failed(c) && !c->spec->is_trial && c->result->may_expect_n0;
 }
 
-static void start_at_n0(const struct rerun_case *c, struct run_spec *again)
+static void start_at_n0(const struct rerun_case *, struct run_spec *again)
 {
-	(void)c;
 	again->first = 0;
 }
 
@@ -168,9 +164,8 @@ static bool reads_system_clock(struct rerun_case *c)
 		!c->result->timed_out && !is_server_node(s->argv) && failures_are_rerun();
 }
 
-static void start_years_later(const struct rerun_case *c, struct run_spec *again)
+static void start_years_later(const struct rerun_case *, struct run_spec *again)
 {
-	(void)c;
 	again->wall_ahead_ns = LATER_DAYS * INT64_C(24) * 3600 * NS_PER_S;
 }
 

@@ -178,34 +178,30 @@ static bool expect_hang(struct stack_probe *probe, const struct result *r, const
 	return probe->hang.limit_ns > 0;
 }
 
-static void watch(void *ctx, const struct trace *t, const struct event *newest)
+static void watch(void *ctx, const struct trace *t, const struct event *)
 {
 	struct rerun *x = ctx;
-	(void)newest;
 	x->probe.is_over |= trace_count(t) > EVENTS_MAX && !result_is_crash(x->original);
 }
 
-static void keep(void *ctx, const struct trace *t, const struct history *h)
+static void keep(void *ctx, const struct trace *t, const struct history *)
 {
 	struct rerun *x = ctx;
-	(void)h;
 	json_decref(x->reports);
 	x->reports = find_reports(t, x->spec.argv[0]);
 	x->is_lockstep = x->spec.fabric->deterministic && !x->spec.test->rough_clock && steps_are_lockstep(t);
 }
 
-static void make_job(const void *ctx, size_t i, struct job *j)
+static void make_job(const void *ctx, size_t, struct job *j)
 {
 	const struct rerun *x = ctx;
-	(void)i;
 	*j = (struct job){ .spec = x->spec, .keep = keep, .keep_ctx = x->spec.watch_ctx };
 }
 
-static bool job_ended(void *ctx, size_t i, struct job *j)
+static bool job_ended(void *ctx, size_t, struct job *j)
 {
 	struct rerun *x = ctx;
 	const struct result *before = x->original, *now = &j->result;
-	(void)i;
 	bool counts = !x->probe.is_over && !before->timed_out && !now->timed_out && !now->start_failed;
 	bool fails_differently = now->verdict == VERDICT_FAIL && (now->messages_n != before->messages_n ||
 		(!result_is_crash(before) && !slice_eq(slice_of(now->seen), slice_of(before->seen))));

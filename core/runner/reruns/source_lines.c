@@ -240,7 +240,7 @@ static void store(const char *run_file, const struct result *r, const json_t *ta
 	const struct store_pair pairs[] = { { STORE_EXPLANATION, buf_as_slice(&explanation) },
 		{ STORE_SEEN, slice_of(r->seen) }, { STORE_CALL_STACKS, buf_as_slice(&all) } };
 	size_t n = ARRAY_LEN(pairs) - (json_array_size(json_get(table, "stacks")) ? 0 : 1);
-	store_amend(run_file, pairs, n, STORE_SAME_EVIDENCE, &(struct err){ "" });
+	(void)store_amend(run_file, pairs, n, STORE_SAME_EVIDENCE, &(struct err){ "" });
 	buf_done(&all);
 	buf_done(&explanation);
 }

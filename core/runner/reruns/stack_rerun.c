@@ -215,22 +215,19 @@ static void catch_up(void *ctx, const struct trace *t, const struct event *newes
 
 /* --- the run --- */
 
-static void keep(void *ctx, const struct trace *t, const struct history *h)
+static void keep(void *ctx, const struct trace *t, const struct history *)
 {
-	(void)h;
 	catch_up(ctx, t, NULL);
 }
 
-static void make_job(const void *ctx, size_t i, struct job *j)
+static void make_job(const void *ctx, size_t, struct job *j)
 {
 	const struct collector *c = ctx;
-	(void)i;
 	*j = (struct job){ .spec = c->spec, .keep = keep, .keep_ctx = c->spec.watch_ctx };
 }
 
-static bool job_ended(void *ctx, size_t i, struct job *j)
+static bool job_ended(void *, size_t, struct job *)
 {
-	(void)ctx, (void)i, (void)j;
 	return true;
 }
 

@@ -42,9 +42,8 @@ static bool gob_stream_recognizes(const struct reading *r, struct slice s)
 	return gob_side_of(r)->is_rpc ? is_rpc_header(t) : t.kind == GOB_STRUCT && packet.rest.n == 0;
 }
 
-static int64_t gob_stream_measure(struct reading *r, struct slice s)
+static int64_t gob_stream_measure(struct reading *, struct slice s)
 {
-	(void)r;
 	struct gob_reader in = { .rest = s };
 	uint64_t size = gob_uint(&in);
 	if (in.failed && s.n <= sizeof size)

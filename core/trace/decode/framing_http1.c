@@ -67,9 +67,8 @@ static bool http1_header_begins(struct slice head, const char *name_and_colon, c
 	return value.n >= strlen(prefix) && strncasecmp(value.s, prefix, strlen(prefix)) == 0;
 }
 
-static bool http1_recognizes(const struct reading *r, struct slice s)
+static bool http1_recognizes(const struct reading *, struct slice s)
 {
-	(void)r;
 	size_t method = payload_span(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
 	struct slice target = payload_skip(s, method);
 	if (!method || !payload_span(target, " /") || payload_begins(target, " HTTP/"))

@@ -66,9 +66,8 @@ static bool object_is_text(struct slice s, size_t extent)
 /* --- one after another --- */
 
 /* An object that is followed by a comma or a bracket is only a part of a message. */
-static bool json_stream_recognizes(const struct reading *r, struct slice s)
+static bool json_stream_recognizes(const struct reading *, struct slice s)
 {
-	(void)r;
 	if (!payload_begins(s, "{") || !body_is_json_object(s))
 		return false;
 	size_t n = body_json_extent(s);

@@ -40,9 +40,8 @@ static int64_t nats_take_size(struct slice *line)
 	return slice_int(digits, &size) && size < UNIT_SIZE_MAX ? size : -1;
 }
 
-static int64_t nats_measure(struct reading *r, struct slice s)
+static int64_t nats_measure(struct reading *, struct slice s)
 {
-	(void)r;
 	struct slice rest = s, line = payload_take_line(&rest);
 	bool has_payload = nats_is_one_of(line, "PUB HPUB MSG HMSG RMSG LMSG");
 	bool is_known = has_payload || nats_is_one_of(line, "INFO CONNECT SUB UNSUB PING PONG +OK -ERR RS+ RS- LS+ LS-");

@@ -60,9 +60,8 @@ static bool ws_is_valid(struct ws_frame f)
 }
 
 /* After a gap, a packet must be whole frames that each end a message. */
-static bool websocket_recognizes(const struct reading *r, struct slice s)
+static bool websocket_recognizes(const struct reading *, struct slice s)
 {
-	(void)r;
 	do {
 		struct ws_frame f = ws_frame_at(s);
 		if (!f.header || !ws_is_valid(f) || !(f.flags & WS_FINAL) || f.header + f.length > s.n)

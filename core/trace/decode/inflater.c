@@ -69,15 +69,13 @@ void inflater_forget(struct inflater *in)
 
 #else
 
-bool inflater_read(struct inflater *in, struct slice compressed, struct assembly *message)
+bool inflater_read(struct inflater *, struct slice, struct assembly *)
 {
-	(void)in, (void)compressed, (void)message;
 	return false;
 }
 
-void inflater_forget(struct inflater *in)
+void inflater_forget(struct inflater *)
 {
-	(void)in;
 }
 
 #endif

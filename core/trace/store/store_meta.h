@@ -38,16 +38,16 @@ struct slice store_move_path(struct arena *, const struct store_move *, struct s
 struct slice store_move_command(struct arena *, const struct store_move *, struct slice command);
 
 /* --- store_amend.c: changes the meta table of a finished run file, and copies the file --- */
-#define STORE_SAME_EVIDENCE UINT64_MAX
+constexpr uint64_t STORE_SAME_EVIDENCE = UINT64_MAX;
 
 /* Sets the pairs, and makes `evidence` the only cited event (0: none). All or nothing. Only for a file that this
  * process wrote. */
-int store_amend(const char *path, const struct store_pair *, size_t n, uint64_t evidence, struct err *);
+[[nodiscard]] int store_amend(const char *path, const struct store_pair *, size_t n, uint64_t evidence, struct err *);
 /* The same with a list of evidence, in which 0 is ignored. Without a list, the evidence stays. */
-int store_amend_verdict(const char *path, const struct store_meta *, struct err *);
+[[nodiscard]] int store_amend_verdict(const char *path, const struct store_meta *, struct err *);
 /* If an older release made the run, replaces the messages in its copy with what readers show: without credentials. */
-int store_hide_credentials(const char *run_file, const char *copy, struct err *);
+[[nodiscard]] int store_hide_credentials(const char *run_file, const char *copy, struct err *);
 /* Copies a finished run into a new file, without the remains of values that were replaced. */
-int store_copy(const char *from, const char *to, struct err *);
+[[nodiscard]] int store_copy(const char *from, const char *to, struct err *);
 
 #endif

@@ -43,7 +43,7 @@ uint64_t identity_signature(const json_t *identity);
  * The order of the class stays as it is, because shards must agree on it. */
 void submission_names_assign(struct class *, json_t *known);
 /* For a file system that ignores case: -1 and an error if two names of the class and `known` would share a folder. */
-int submission_names_check_case(struct class *, json_t *known, struct err *);
+[[nodiscard]] int submission_names_check_case(struct class *, json_t *known, struct err *);
 /* A folder that was taken out of its download has lost its submitters and its time. `origins` maps the entries of
  * earlier downloads to {"who": ..., "identity": ...}, from which they are restored. */
 void submission_names_restore(struct class *, const json_t *origins);

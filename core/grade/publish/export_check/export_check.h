@@ -51,13 +51,13 @@ struct confirmations {
 	json_t *used;           /* of the codes that apply to something */
 };
 
-int confirmations_load(struct confirmations *, struct err *);
+[[nodiscard]] int confirmations_load(struct confirmations *, struct err *);
 /* Whether an earlier run or this one confirms the hold. */
 bool confirmations_cover(struct confirmations *, struct hold);
 bool confirmations_cover_doubt(struct confirmations *, struct doubt_subject, const char *code, const struct doubt *,
 	const struct student_result *, const json_t *person);
 /* Stores what this run has confirmed, and warns of codes that matched nothing. */
-int confirmations_store(struct confirmations *, struct err *);
+[[nodiscard]] int confirmations_store(struct confirmations *, struct err *);
 
 /* --- export_check.c --- */
 struct push_plan;
@@ -99,12 +99,12 @@ struct export_check {
 };
 
 /* Sets `held` in the rows, and in the targets of the push and their people. Commands call it through open_holds.c. */
-int export_check_run(struct export_check *, struct class_results *, struct err *);
+[[nodiscard]] int export_check_run(struct export_check *, struct class_results *, struct err *);
 void export_check_add_finding(struct export_check *, struct arena *, struct export_finding);
 /* Appends a finding as lines that name at most `names_max` students. */
 void export_finding_print(struct buf *, const struct export_finding *, size_t names_max, const char *line_break);
 /* 1 if the check would hold back scores of this lab because of their build, otherwise 0; -1 and an error. */
-int export_check_mixes_builds(struct semester *, size_t lab, struct err *);
+[[nodiscard]] int export_check_mixes_builds(struct semester *, size_t lab, struct err *);
 
 /* --- open_holds.c: a score that is held back never looks final, whichever labs a run is about.
  *
@@ -112,6 +112,6 @@ int export_check_mixes_builds(struct semester *, size_t lab, struct err *);
  * of the term, and every hold is noted in its student's `hold_codes`. All tables and pages read it from there. */
 
 /* Runs the check, and adds a finding for the holds of each other export. */
-int open_holds_find(struct export_check *, struct class_results *, struct err *);
+[[nodiscard]] int open_holds_find(struct export_check *, struct class_results *, struct err *);
 
 #endif

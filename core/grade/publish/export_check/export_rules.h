@@ -46,7 +46,7 @@ struct score_rule {
 extern const struct score_rule score_rules[];
 
 /* Finds what is the same for all students of the lab. */
-int score_case_prepare(struct score_case *, struct err *);
+[[nodiscard]] int score_case_prepare(struct score_case *, struct err *);
 /* The case's lateness decides how many slip days are left for this other lab, where the student needs them. */
 bool score_case_passes_on_slip_days(const struct score_case *, size_t lab);
 bool score_rule_finds(const struct score_rule *, const struct score_case *, struct doubt *);
@@ -77,6 +77,6 @@ json_t *former_scores_find(struct semester *, const json_t *local, uint64_t labs
 /* When this score of the student was last exported (wall_clock.h); 0 if it never was. */
 int64_t former_scores_last_had(struct semester *, const json_t *former, const struct student *, double points);
 /* Notes the scores and totals that this run exports. Call it when all holds are known. */
-int former_scores_store(const struct class_results *, const json_t *local, struct err *);
+[[nodiscard]] int former_scores_store(const struct class_results *, const json_t *local, struct err *);
 
 #endif

@@ -92,7 +92,7 @@ static int check_export(struct recall *r, uint64_t labs, struct err *e)
 	struct export_check other = { .out = r->check->out, .codes = (const char *[]){ NULL },
 		.title = labs_title(t, r->local, labs, NULL) };
 	struct class_results rows;
-	class_results_read(&rows, t, false, NULL);
+	(void)class_results_read(&rows, t, false, NULL);
 	int rc = export_check_run(&other, &rows, e);
 	if (rc == 0)
 		report(r, &other, labs);

@@ -31,9 +31,8 @@ static const char *integer(struct push_plan *p, int64_t value)
 
 /* --- the assignment --- */
 
-static bool unread(struct push_plan *p, const struct push_target *t, struct doubt *d)
+static bool unread(struct push_plan *p, const struct push_target *, struct doubt *d)
 {
-	(void)t;
 	const char *why = *p->error.text ? p->error.text : p->assignment.unread;
 	d->problem = why ? format(p, "the scores could not be checked: %s", why) : NULL;
 	d->facts[0] = format(p, "%d %d %d %d", *p->error.text != 0, json_object_size(p->assignment.settings) > 0,
@@ -42,9 +41,8 @@ static bool unread(struct push_plan *p, const struct push_target *t, struct doub
 	return why;
 }
 
-static bool other_assignment(struct push_plan *p, const struct push_target *t, struct doubt *d)
+static bool other_assignment(struct push_plan *p, const struct push_target *, struct doubt *d)
 {
-	(void)t;
 	const char *name = json_get_string(p->assignment.settings, "name", NULL);
 	d->problem = format(p, "this is probably the address of another assignment%s: %s",
 		name ? format(p, " (\"%.100s\")", name) : "", p->other_lab ?
@@ -52,9 +50,8 @@ static bool other_assignment(struct push_plan *p, const struct push_target *t, s
 	return p->other_lab || p->has_other_files;
 }
 
-static bool not_in_points(struct push_plan *p, const struct push_target *t, struct doubt *d)
+static bool not_in_points(struct push_plan *p, const struct push_target *, struct doubt *d)
 {
-	(void)t;
 	const char *type = json_text(p->assignment.settings, "grading_type");
 	d->problem = "the assignment in Canvas is not graded in points";
 	return strcmp(type, "pass_fail") == 0 || strcmp(type, "not_graded") == 0;
@@ -71,9 +68,8 @@ static bool other_points(struct push_plan *p, const struct push_target *t, struc
 	return true;
 }
 
-static bool takes_no_scores(struct push_plan *p, const struct push_target *t, struct doubt *d)
+static bool takes_no_scores(struct push_plan *p, const struct push_target *, struct doubt *d)
 {
-	(void)t;
 	if (json_is_false(setting(p, "published")))
 		d->problem = "Canvas takes no scores until the assignment is published";
 	return d->problem;
@@ -81,16 +77,14 @@ static bool takes_no_scores(struct push_plan *p, const struct push_target *t, st
 
 /* --- one student --- */
 
-static bool excused(struct push_plan *p, const struct push_target *t, struct doubt *d)
+static bool excused(struct push_plan *, const struct push_target *t, struct doubt *d)
 {
-	(void)p;
 	d->problem = "some students are excused in Canvas, and a score would remove that";
 	return t->excused;
 }
 
-static bool left_course(struct push_plan *p, const struct push_target *t, struct doubt *d)
+static bool left_course(struct push_plan *, const struct push_target *t, struct doubt *d)
 {
-	(void)p;
 	d->problem = "Canvas no longer lists some students, who have probably left the course";
 	return t->has_left;
 }

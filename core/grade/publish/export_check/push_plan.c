@@ -69,7 +69,7 @@ static void add_people(struct push_plan *p, const struct student_result *row)
 		if (json_get(person, "anonymous_id") && json_array_size(authors) == 1)
 			submission = json_array_get(authors, 0);
 		else if (!*p->error.text)
-			canvas_find_submission(&p->assignment, address, &submission, &p->error);
+			(void)canvas_find_submission(&p->assignment, address, &submission, &p->error);
 		struct push_target t = new_target(p, row, submission);
 		t.person = person;
 		t.address = address;

@@ -42,6 +42,7 @@ struct push_plan {
 #define targets_foreach(p, t) for (struct push_target *(t) = (p)->target; (t) < (p)->target + (p)->n; (t)++)
 
 /* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */
+[[nodiscard]]
 int push_plan_read(struct push_plan *, const char *url, const char *token, const struct class_results *, struct err *);
 /* Also for a plan that is all zeros. */
 void push_plan_done(struct push_plan *);
@@ -52,6 +53,6 @@ bool push_target_is_ready(const struct push_plan *, const struct push_target *);
 /* Canvas's own time for the counted attempt, with any extension there, costs no points or slip days. */
 bool push_plan_shows_on_time(struct push_plan *, const struct student_result *, const struct student_lab *);
 /* Notes in the gradebook that the address belongs to the exported labs. */
-int push_plan_remember_address(const struct push_plan *, struct err *);
+[[nodiscard]] int push_plan_remember_address(const struct push_plan *, struct err *);
 
 #endif

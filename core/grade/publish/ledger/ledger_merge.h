@@ -14,6 +14,7 @@ json_t *ledger_merge_import(const struct ledger *, const char *name, char *const
 	struct err *);
 /* Makes them count. Call it inside a transaction, with a term as for ledger_replay. Appends the ids of the new runs to
  * `merged`, and warns of each conflict. `conflicts` gets them for disputes_store. */
+[[nodiscard]]
 int ledger_merge_finish(const struct semester *like, const json_t *folders, json_t *merged, json_t *conflicts,
 	struct err *);
 /* After an error in either: takes out what was copied. */
@@ -27,10 +28,11 @@ struct gradebook *gradebook_copy_open(const char *folder, const char *copy, stru
 /* --- parts.c: a class that is graded in several places, and put together again --- */
 /* Takes what was tested last in the folder `part`, with its replays. Its grades.db, or a copy, is in `database_folder`.
  * `more_sql` is as for gradebook_import. */
-int parts_import(struct gradebook *, const char *folder, const char *part, const char *database_folder,
+[[nodiscard]] int parts_import(struct gradebook *, const char *folder, const char *part, const char *database_folder,
 	const char *more_sql, struct err *);
 /* Lets Slurm run the command (as for exec, without its program: this one) for each of n parts, waits for all, and
  * merges them. To each are added: --shard I/N --out FOLDER/part.I */
+[[nodiscard]]
 int parts_by_slurm(struct gradebook *, struct class *, const struct grading *, const char *const *command, int n,
 	int cpus, struct err *);
 

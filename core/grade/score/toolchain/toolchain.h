@@ -10,7 +10,7 @@
 
 /* -1 and an error if a toolchain that the lab's commands use is broken. A toolchain that works is probed only once in
  * a run, by whichever worker needs it first. */
-int toolchain_probe(const struct grading *, struct intake *, const struct workspace *, struct err *);
+[[nodiscard]] int toolchain_probe(const struct grading *, struct intake *, const struct workspace *, struct err *);
 /* A sentence for the instructor if the toolchain would give the submission another meaning than its author's; or NULL.
  * It is in the intake's arena. */
 const char *toolchain_doubt(const struct grading *, struct intake *, const char *log_path);

@@ -20,15 +20,13 @@ static uint64_t find_last(const struct play *p, bool (*matches)(const struct pla
 	return 0;
 }
 
-static bool is_crash(const struct play *p, const struct event *e)
+static bool is_crash(const struct play *, const struct event *e)
 {
-	(void)p;
 	return e->kind == EVENT_KILL;
 }
 
-static bool is_start(const struct play *p, const struct event *e)
+static bool is_start(const struct play *, const struct event *e)
 {
-	(void)p;
 	return e->kind == EVENT_START;
 }
 
@@ -37,9 +35,8 @@ static bool is_loss(const struct play *p, const struct event *e)
 	return e->kind == EVENT_DROP && e->why != DROP_END && lane_is_node(&p->lanes, e->src);
 }
 
-static bool is_duplicate(const struct play *p, const struct event *e)
+static bool is_duplicate(const struct play *, const struct event *e)
 {
-	(void)p;
 	return event_is_duplicate(e);
 }
 

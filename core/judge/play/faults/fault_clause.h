@@ -22,10 +22,10 @@ struct fault_clause {
 
 /* Removes the first clause of a schedule, which may be empty. */
 struct slice fault_clause_take(struct slice *schedule);
-int fault_clause_parse(struct fault_clause *, struct slice text, struct err *);
+[[nodiscard]] int fault_clause_parse(struct fault_clause *, struct slice text, struct err *);
 /* The faults of a clause that is neither a random partition nor a storm: their number, or -1 and an error. `any_node`
  * is the lane for "n?". */
-int fault_clause_faults(const struct fault_clause *, const struct roles *, int any_node,
+[[nodiscard]] int fault_clause_faults(const struct fault_clause *, const struct roles *, int any_node,
 	struct fault out[RUN_FAULTS_MAX], struct err *);
 bool fault_clause_has_role(const struct fault_clause *, const struct roles *);
 

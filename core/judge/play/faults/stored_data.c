@@ -73,10 +73,9 @@ struct file_copies {
 	int node;
 };
 
-static void copy_file(int fd, const char *name, struct slice text, void *arg)
+static void copy_file(int, const char *name, struct slice text, void *arg)
 {
 	struct file_copies *all = arg;
-	(void)fd;
 	all->bytes += text.n;
 	if (all->bytes > FILE_BYTES_MAX)
 		return;
@@ -116,9 +115,8 @@ struct overwrite {
 	int found;
 };
 
-static void overwrite_in_file(int fd, const char *name, struct slice text, void *arg)
+static void overwrite_in_file(int fd, const char *, struct slice text, void *arg)
 {
-	(void)name;
 	struct overwrite *o = arg;
 	const char *end = text.s + text.n;
 	for (const char *at = text.s; (at = memmem(at, (size_t)(end - at), o->old.s, o->old.n)); at += o->old.n)
@@ -146,10 +144,9 @@ void play_note_truncation(struct play *p, int node, const char *file)
 		"reply does not count", play_node_name(p, node), play_quote(p, slice_of(file))));
 }
 
-static void empty_file(int fd, const char *name, struct slice text, void *arg)
+static void empty_file(int fd, const char *name, struct slice, void *arg)
 {
 	struct overwrite *o = arg;
-	(void)text;
 	o->found += slice_is(o->old, name) && ftruncate(fd, 0) == 0;
 }
 
@@ -191,9 +188,8 @@ bool storage_is_measured(struct play *p, int64_t bytes)
 }
 
 /* A sum, because the order of a folder's entries is arbitrary. */
-static void add_hash(int fd, const char *name, struct slice text, void *sum)
+static void add_hash(int, const char *, struct slice text, void *sum)
 {
-	(void)fd, (void)name;
 	*(uint64_t *)sum += hash_bytes(0, text.s, text.n);
 }
 

@@ -22,7 +22,7 @@ struct live_effect {
 
 struct run_state live_state(struct live_commands *);
 /* Records the line, which has the full form (fault_command.h), and carries it out. -1 and an error if it is invalid. */
-int live_execute(struct live_commands *, struct slice line, struct live_effect *, struct err *);
+[[nodiscard]] int live_execute(struct live_commands *, struct slice line, struct live_effect *, struct err *);
 /* For a replay: the wait that a command asks for, and `go`, which stops at the first event of its last instant. */
 void live_await(struct play *, const struct live_effect *);
 void live_go(struct play *, int64_t ns);

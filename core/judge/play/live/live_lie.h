@@ -8,6 +8,6 @@
  * its first with such a table. NULL and an error that lists the tests. The lab may be NULL. */
 const struct test *lie_find_test(const struct lab *, struct slice id, struct err *);
 /* Replaces the run's Byzantine nodes. `rest` follows "lie", and names its test. */
-int lie_begin(struct play *, const struct lab *, struct slice rest, struct err *);
+[[nodiscard]] int lie_begin(struct play *, const struct lab *, struct slice rest, struct err *);
 
 #endif

@@ -61,9 +61,8 @@ static void swap_fields(struct play *p, struct workload_context *other)
 #undef X
 }
 
-static void ignore_finding(struct play *p, enum verdict verdict, const struct finding *f)
+static void ignore_finding(struct play *p, enum verdict, const struct finding *)
 {
-	(void)verdict, (void)f;
 	longjmp(p->stop, 1);
 }
 

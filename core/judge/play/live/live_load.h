@@ -92,6 +92,7 @@ struct live_load {
 /* It has succeeded, or has failed with an error that is its result, such as "no such key". */
 bool op_has_result(const struct op *);
 /* Takes the words after `load`. -1 and an error if the lab has no such test. */
+[[nodiscard]]
 int live_load_set(struct live_load *, struct play *, const struct run_state *, struct slice words, struct err *);
 /* What a typed `load on`, or any `load N`, stands for: a test's name, or RUN_LOAD_EXAMPLES. */
 const char *live_load_default(const struct play *, const struct run_state *);

@@ -4,7 +4,7 @@
 #include "judge/lab/live_check.h"
 #include "number_doubt.h"
 
-#define FIRST_NAME (INT64_MIN + 2)
+constexpr int64_t FIRST_NAME = INT64_MIN + 2;
 
 static bool is_name(int64_t number)
 {

@@ -23,6 +23,7 @@ bool live_workload_find(struct live_workload *, const struct lab *, const struct
 bool live_workload_find_for_bench(struct live_workload *, const struct lab *, const struct test *, const char *config,
 	int nodes);
 /* -1 and an error if the workload cannot follow these percentages. A negative one asks for nothing. */
+[[nodiscard]]
 int live_workload_check_mix(const struct live_workload *, int reads_percent, int hot_percent, struct err *);
 
 #endif

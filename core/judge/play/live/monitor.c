@@ -156,7 +156,7 @@ static void leave(struct play *p)
 	p->cluster.traitors.who = m->traitors;
 }
 
-static _Noreturn void fail_run(struct play *p, const struct finding *given, const char *assumption)
+[[noreturn]] static void fail_run(struct play *p, const struct finding *given, const char *assumption)
 {
 	struct finding f = *given;
 	f.lesson_rule = finding_resolve(p, given).lesson_rule;
@@ -430,7 +430,7 @@ void monitor_free(struct monitor *m)
 		return;
 	history_free(m->drafts);
 	if (m->judged)
-		bounded_call_end(&m->trial, &(struct err){ "" });
+		(void)bounded_call_end(&m->trial, &(struct err){ "" });
 	buf_done(&m->answer);
 	for (struct check_run *c = m->checks; c < m->checks + m->n; c++) {
 		history_free(c->context.history);

@@ -26,7 +26,7 @@ void assumptions_see(struct assumptions *, const struct play *, const struct eve
 const char *assumptions_broken(const struct assumptions *, struct play *, const struct live_check *,
 	const struct finding *);
 /* Ends a test without a verdict, because its finding may follow from the broken assumption. */
-_Noreturn void assumptions_refuse_verdict(struct play *, const struct finding *, const char *assumption);
+[[noreturn]] void assumptions_refuse_verdict(struct play *, const struct finding *, const char *assumption);
 
 /* --- checked_history.c: the history that one live check sees: copies of the run's requests of the check's types.
  *

@@ -55,7 +55,7 @@ static const char *config_of(struct scenario *s)
 {
 	json_t *config = json_object();
 	struct buf text = BUF_EMPTY;
-	node_settings_parse(config, slice_of(s->set), &(struct err){ "" }); /* the parser has checked them */
+	(void)node_settings_parse(config, slice_of(s->set), &(struct err){ "" }); /* the parser has checked them */
 	json_print(&text, config);
 	const char *kept = arena_printf(&s->arena, "%s", buf_cstr(&text));
 	buf_done(&text);

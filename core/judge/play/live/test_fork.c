@@ -53,7 +53,7 @@ static void begin_session(struct play *p)
 }
 
 /* Its clients and its scheduled faults go on. */
-static _Noreturn void end_test(struct play *p, const char *note, const struct finding *finding)
+[[noreturn]] static void end_test(struct play *p, const char *note, const struct finding *finding)
 {
 	if (!p->fork->test_has_ended)
 		monitor_report_test(p, note, finding);
@@ -108,7 +108,7 @@ bool test_fork_pump_one(struct play *p, int64_t until_ns)
 	}
 }
 
-_Noreturn void test_fork_play(struct play *p, void (*test_body)(struct play *))
+[[noreturn]] void test_fork_play(struct play *p, void (*test_body)(struct play *))
 {
 	p->fork = arena_zero(&p->arena, sizeof *p->fork);
 	p->fork->limit_ns = p->spec->take_over_ns;

@@ -10,7 +10,7 @@
 #include "judge/play/play.h"
 
 /* Plays the test, and then the rest of the session. */
-_Noreturn void test_fork_play(struct play *, void (*test_body)(struct play *));
+[[noreturn]] void test_fork_play(struct play *, void (*test_body)(struct play *));
 /* Takes the place of play_pump_one, on both sides. */
 bool test_fork_pump_one(struct play *, int64_t until_ns);
 /* Call it before the user's first request or fault; later calls do nothing. */
