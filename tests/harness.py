@@ -19,7 +19,7 @@ ROOT = Path(__file__).resolve().parents[1]
 BUILD = (ROOT / os.environ.get("BUILD", "build")).resolve()
 DLAB = BUILD / "dlab"
 RELEASES = ("7406937", "9864480", "e03e90db", "c79551a6", "4d25f9bd", "cf7e458c", "1f8711c4", "6ac07510", "ac90fe6e",
-            "6bdd0f5d", "6fd991bf", "3b1a50e2")
+            "6bdd0f5d", "6fd991bf", "3b1a50e2", "c46db12b7")
 # The programs of these keep working. The stored data of every release does.
 SUPPORTED_RELEASES = RELEASES[RELEASES.index("3b1a50e2"):]
 SOAK = bool(os.environ.get("DLAB_SOAK"))

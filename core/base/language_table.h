@@ -15,11 +15,46 @@ struct text_file {
 	const char *to, *text;
 };
 
+/* A file of the workspace that grading adds to a submission that lacks it, if the submission seems to use it. */
+struct needed_file {
+	const char *name;
+	const char *phrases; /* one of these, separated by "|", is in a source file */
+	const char *tool;    /* and the lab is built with this program or makefile; NULL: with any */
+	const char *endings; /* of those source files; NULL: the language's `ending` */
+};
+
+enum { QUIZ_PROBES_MAX = 2000 };
+/* A probe prints this to stderr, and its number, the first time that a change of its line would take effect. */
+#define PROBE_MARK "dlab-probe "
+
+/* What it takes to read and change source code without parsing it, as the quiz does. */
+struct syntax {
+	const char *endings;       /* of its files, separated by spaces */
+	const char *no, *yes;      /* the Boolean constants */
+	const char *condition_end; /* what follows the condition of an `if`; NULL: it is in parentheses */
+	bool is_indented;          /* as in Python: no braces, comments begin with #, and `and` and `or` are words */
+	bool needs_semicolons;
+	bool has_preprocessor;
+	bool has_lifetimes;        /* an apostrophe need not begin a literal */
+	bool refuses_unused;       /* an unused variable or import is an error */
+	bool imports_folders;      /* and not files */
+	bool has_import_lists;     /* a line with only a string imports something */
+	const char *function_word; /* a function's head has it, unless it is a closure's; NULL: there is none */
+	/* Defines @, which stands for a name that is unique to the file. @(NUMBER, FIXED, VALUE) returns VALUE, and prints
+	 * PROBE_MARK if that is not FIXED. */
+	const char *probe;
+	const char *probe_method;  /* follows the name in a call; or NULL */
+	const char *to_boolean;    /* precedes VALUE; or NULL */
+	bool defines_first;        /* a definition must precede its first use */
+	/* The usual cost in the sandbox. A build includes the first starts of its program. */
+	int build_ms, start_ms, event_us;
+};
+
 struct language {
 	const char *name, *title, *ending;
 	const char *folder;       /* of its solutions, and under core/sdk/ */
 	const char *starter;      /* the file that is made from a lab's calls: "%s.py" */
-	const char *template;     /* what it is made from: "start.py.in"; NULL: no starters, see FLAT_JAVA_REFUSAL */
+	const char *template;     /* what it is made from: "start.py.in" */
 	struct sdk_file sdk[16];  /* ended by one without `from` */
 	struct text_file texts[2];
 	/* Words with %s for the lab, %p for its Java package, %f for the starter's main file; ended by NULL. */
@@ -34,11 +69,14 @@ struct language {
 	bool commonjs;            /* dlab's ES modules are converted as they are copied */
 	bool cargo;               /* each lab is a member of a Cargo workspace */
 	const char *makefile;     /* of an earlier layout of the language `folder`: the file that identifies it */
+	const char *tools;        /* the programs that its workspaces need, separated by spaces */
+	const struct syntax *syntax;
+	struct needed_file needed[6]; /* ended by one without a name */
 };
 
 #define FLAT_JAVA_REFUSAL \
-	"dlab has no starters or SDK for Java without packages. Move the code to a new workspace, as `dlab guide " \
-	"upgrading` describes"
+	"dlab no longer supports Java without packages. Move the code to a new workspace, as `dlab guide upgrading` " \
+	"describes"
 
 /* NULL when there are no starters in it. Static. */
 const struct language *language_find(const char *name);
@@ -47,7 +85,10 @@ const struct language *language_at(size_t index);
 /* The languages whose reference solutions dlab can build and run, in order of preference; NULL after the last. */
 const struct language *reference_language_at(size_t index);
 
-/* The source files that any SDK puts at the top of a workspace, some more than once; NULL after the last. Static. */
+/* By the ending of a source file's name; NULL if no language has it. Static. */
+const struct syntax *syntax_of_file(const char *path);
+
+/* The names of the SDKs' source files, some more than once; NULL after the last. Static. */
 const char *sdk_source_at(size_t index);
 
 #endif

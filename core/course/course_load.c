@@ -172,7 +172,8 @@ static int add_scenario(struct course *c, struct assignment *a, struct course_sc
 	struct buf text = BUF_EMPTY;
 	struct test *test = arena_zero(&c->arena, sizeof *test);
 	if (read_text(c, f->path, SCENARIO_FILE_MAX, &text, e) == 0)
-		f->scenario = scenario_parse(path_join(&c->arena, c->folder, f->path), buf_as_slice(&text), e);
+		f->scenario = scenario_parse(path_join(&c->arena, c->folder, f->path), buf_as_slice(&text),
+			registry_node_names(), e);
 	buf_done(&text);
 	if (f->scenario && f->scenario->lab && strcmp(f->scenario->lab, a->lab_id) != 0)
 		return err_set(e, "%s tests the lab %s, but this assignment's lab is %s", f->path, f->scenario->lab, a->lab_id);

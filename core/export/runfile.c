@@ -284,7 +284,8 @@ static int find_what(struct run_spec *s, struct store_run *r, struct err *e)
 static int find_scenario(struct rerun *a, struct store_run *r, struct err *e)
 {
 	struct slice path = store_meta_get(r, STORE_SCENARIO_PATH), id = store_meta_get(r, STORE_TEST);
-	a->scenario = scenario_parse(path.s ? path.s : "scenario", store_meta_get(r, STORE_SCENARIO), e);
+	a->scenario = scenario_parse(path.s ? path.s : "scenario", store_meta_get(r, STORE_SCENARIO),
+		registry_node_names(), e);
 	if (!a->scenario)
 		return -1;
 	if (id.n && strspn(id.s, "abcdefghijklmnopqrstuvwxyz0123456789-") == id.n) /* the path may have been a link */

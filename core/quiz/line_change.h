@@ -6,11 +6,10 @@
 #ifndef DLAB_LINE_CHANGE_H
 #define DLAB_LINE_CHANGE_H
 
+#include "base/language_table.h"
 #include "source_file.h"
 
 enum { CHANGES_MAX = 2000 };
-/* A probe prints this to stderr, and the number of its change, the first time that the change would take effect. */
-#define PROBE_MARK "dlab-probe "
 
 struct line_change {
 	const struct source_file *file;

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "judge/check/ddmin.h"
+#include "judge/lab/registry.h"
 #include "judge/play/scenario_test.h"
 #include "scenario/node_settings.h"
 #include "scenario/run_command.h"
@@ -105,7 +106,7 @@ static bool breaks(struct question_search *s, const char *setup, const char *com
 	struct err ignored;
 	struct test test;
 	char *text = xasprintf("%s\ncaption: The answer\n%sgo %d\n", setup, commands, PAUSE_MS);
-	struct scenario *scenario = scenario_parse("answer.scenario", slice_of(text), &ignored);
+	struct scenario *scenario = scenario_parse("answer.scenario", slice_of(text), registry_node_names(), &ignored);
 	struct job j = { .spec = { .lab = scenario ? scenario_test_make(scenario, &test, &ignored) : NULL, .test = &test,
 		.seed = 1, .events_limit = EVENTS_MAX, .store_failed_only = true },
 		.store_path = q ? xstrdup(q->run_file) : NULL };
@@ -284,7 +285,8 @@ static bool wins(struct question_search *s, const char *setup, const char *comma
 {
 	struct attack_result result = { .outcome = ATTACK_UNDECIDED };
 	char *text = xasprintf("%s%s\ncaption: The answer\ngo 1\n", setup, s->request->box ? "sandbox: yes\n" : "");
-	struct scenario *puzzle = scenario_parse("quiz.scenario", slice_of(text), &(struct err){ "" });
+	struct scenario *puzzle = scenario_parse("quiz.scenario", slice_of(text), registry_node_names(),
+		&(struct err){ "" });
 	node_copy_rest(&s->changed);
 	if (puzzle && attack_judge(puzzle, &(struct attack_node){ s->changed.argv, s->changed.cwd },
 		&(struct attack_node){ s->real.argv, s->real.cwd }, slice_of(commands), &result, s->err) != 0)

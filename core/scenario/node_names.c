@@ -1,20 +1,6 @@
 #include "node_names.h"
 
 #include "base/file_list.h"
-#include "base/json.h"
-
-static json_t *declared; /* by lab */
-
-void node_names_declare(const char *lab, const char *names)
-{
-	declared = declared ? declared : json_object();
-	json_object_set_new(declared, lab, json_string(names));
-}
-
-const char *node_names_of(const char *lab)
-{
-	return lab ? json_get_string(declared, lab, NULL) : NULL;
-}
 
 int node_names_count(const char *names)
 {

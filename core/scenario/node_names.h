@@ -1,16 +1,10 @@
-/* node_names.h - the names that a lab.txt gives its nodes, as a list such as "web,db". They fix the cluster's size.
- *
- * A scenario is parsed below the layer that knows labs, so each lab declares its names here when it is loaded. Like the
- * registry of labs, the table is process-wide and changes only while a command starts. */
+/* node_names.h - the names that a lab.txt gives its nodes, as a list such as "web,db".
+ * They fix the cluster's size. */
 #ifndef DLAB_NODE_NAMES_H
 #define DLAB_NODE_NAMES_H
 
 #include "trace/lanes.h"
 
-/* Copies both strings. `names` may be NULL. */
-void node_names_declare(const char *lab, const char *names);
-/* Static. NULL if `lab` is NULL, or if its nodes are numbered. */
-const char *node_names_of(const char *lab);
 /* 0 for NULL. */
 int node_names_count(const char *names);
 /* As lanes_init if `names` is NULL. Otherwise the names decide the size, and the first node is also n1. */

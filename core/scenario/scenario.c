@@ -16,6 +16,7 @@ enum { TIMEOUT_MS = 30000, COMMAND_MAX = 1 << 16 };
 
 struct parser {
 	struct scenario *s;
+	const json_t *node_names; /* by lab */
 	int line;
 	size_t steps_cap, actions_cap;
 	struct variables bound; /* by the conditions so far, with placeholder nodes */
@@ -187,9 +188,10 @@ static int parse_puzzle_text(struct parser *p, struct slice key, struct slice va
 }
 
 /* From the settings so far. */
-static int set_lanes(struct scenario *s, struct err *e)
+static int set_lanes(struct parser *p, struct err *e)
 {
-	const char *names = node_names_of(s->lab);
+	struct scenario *s = p->s;
+	const char *names = s->lab ? json_get_string(p->node_names, s->lab, nullptr) : nullptr;
 	if (s->line[SETTING_NODES] && node_names_check_size(names, s->nodes, e) != 0)
 		return -1;
 	node_names_init_lanes(&s->lanes, names, (int)s->nodes, (int)s->first);
@@ -208,7 +210,7 @@ static int parse_key(struct parser *p, struct slice key, struct slice value, str
 	if (setting >= 0) {
 		int rc = setting_parse(s, (enum scenario_setting)setting, value, e);
 		s->line[setting] = p->line;
-		return rc == 0 ? set_lanes(s, e) : rc;
+		return rc == 0 ? set_lanes(p, e) : rc;
 	}
 	if (!is_step_key(key))
 		return err_set(e, "there is no key \"%.*s\"; `dlab guide scenarios` lists them", QUOTED(key));
@@ -390,10 +392,10 @@ static int parse_lines(struct parser *p, struct slice text, struct err *e)
 	return check_twin(p, e);
 }
 
-struct scenario *scenario_parse(const char *path, struct slice text, struct err *e)
+struct scenario *scenario_parse(const char *path, struct slice text, const json_t *node_names, struct err *e)
 {
 	struct scenario *s = xcalloc(1, sizeof *s);
-	struct parser p = { .s = s };
+	struct parser p = { .s = s, .node_names = node_names };
 	struct err why = { "" };
 	arena_init(&s->arena);
 	s->path = arena_printf(&s->arena, "%s", path);

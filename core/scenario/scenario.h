@@ -6,6 +6,7 @@
 #define DLAB_SCENARIO_H
 
 #include "base/arena.h"
+#include "base/json.h"
 #include "trace/lanes.h"
 #include "code_listing.h"
 #include "label_list.h"
@@ -112,8 +113,9 @@ struct scenario {
 	size_t marks_n, marks_cap;
 };
 
-/* `text` is UTF-8. `path` is for errors and the default name. NULL and an error. */
-struct scenario *scenario_parse(const char *path, struct slice text, struct err *);
+/* `text` is UTF-8. `path` is for errors and the default name. `node_names` maps the ID of each lab that names its nodes
+ * to those names (node_names.h), and may be NULL. Returns NULL and an error. */
+struct scenario *scenario_parse(const char *path, struct slice text, const json_t *node_names, struct err *);
 void scenario_free(struct scenario *);
 /* Makes a scenario start the puzzle's node without the flaw. It then borrows from the puzzle. */
 void scenario_use_sound_node(struct scenario *, const struct scenario *puzzle);

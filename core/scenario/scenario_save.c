@@ -210,12 +210,12 @@ static int copy_test_run(const struct recording *r, const char *path, struct err
 	return rc;
 }
 
-static int write_file(const struct recording *r, const char *path, struct err *e)
+static int write_file(const struct recording *r, const char *path, const json_t *node_names, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
 	add_settings(&text, r, path);
 	buf_slice(&text, buf_as_slice(&r->steps));
-	struct scenario *check = scenario_parse(path, buf_as_slice(&text), e);
+	struct scenario *check = scenario_parse(path, buf_as_slice(&text), node_names, e);
 	int rc = !check ? err_wrap(e, "this run cannot be saved") :
 		text.n > SCENARIO_FILE_MAX ? err_set(e, "this run has too many commands for a scenario file") :
 		r->test_run && copy_test_run(r, path, e) != 0 ? -1 : file_write_new(path, buf_as_slice(&text), e);
@@ -224,7 +224,7 @@ static int write_file(const struct recording *r, const char *path, struct err *e
 	return rc;
 }
 
-int recording_save(struct recording *r, struct slice file, int64_t end_ns, struct err *e)
+int recording_save(struct recording *r, struct slice file, int64_t end_ns, const json_t *node_names, struct err *e)
 {
 	char *path = xasprintf("%.*s", SLICE_ARG(file));
 	int rc;
@@ -239,7 +239,7 @@ int recording_save(struct recording *r, struct slice file, int64_t end_ns, struc
 	else if (file_exists(path))
 		rc = err_set(e, "%s already exists; choose another name", path);
 	else
-		rc = write_file(r, path, e);
+		rc = write_file(r, path, node_names, e);
 	buf_done(&r->steps);
 	free(path);
 	return rc;

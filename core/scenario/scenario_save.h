@@ -2,6 +2,7 @@
 #ifndef DLAB_SCENARIO_SAVE_H
 #define DLAB_SCENARIO_SAVE_H
 
+#include "base/json.h"
 #include "trace/demo_script.h"
 #include "trace/event.h"
 #include "trace/lanes.h"
@@ -52,7 +53,8 @@ struct recording {
 
 void recording_add(struct recording *, const struct event *);
 /* A fork of a test also writes a copy of its run file, PATH.db. Never overwrites a file.
- * Frees the recording, also on failure. */
-[[nodiscard]] int recording_save(struct recording *, struct slice path, int64_t end_ns, struct err *);
+ * Frees the recording, also on failure. `node_names` is as for scenario_parse. */
+[[nodiscard]] int recording_save(struct recording *, struct slice path, int64_t end_ns, const json_t *node_names,
+	struct err *);
 
 #endif

@@ -17,6 +17,9 @@
 
 /* The property of a check that enforces the manual's page on the protocol, which holds in every lab. */
 #define PROPERTY_PROTOCOL "protocol"
+/* How a finding's source begins if the rule is the lesson's own: SOURCE_GUIDE ", part 2". A short verdict leaves such a
+ * source out if it names the lesson's rule anyway. */
+#define SOURCE_GUIDE "the lab's guide"
 
 enum { FINDING_CLAIMS_MAX = 8 };
 

@@ -36,6 +36,7 @@ struct treason {
 	const char *signs; /* keys whose values are signed, "type view number": see core/fabric/traitor.h */
 	/* Instead of `ways`, in a variant of `storm`: behaviour drawn from the seed (core/judge/search/byzantine.h). */
 	const struct byzantine_format *twins, *mutations;
+	bool is_usual; /* in a live run, `lie n1` uses this test's table */
 };
 
 #endif

@@ -14,7 +14,7 @@ from timing import DLAB, ROOT, TINY, c_node, chosen_labs, cpu_seconds, on_two_co
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import recorded_seeds
 
-BASELINE = "3b1a50e2"
+BASELINE = "c46db12b7"
 MEDIAN_GOAL, SLOWEST_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1, 1.05, 1.05, 1.05
 # They fail only after tens of thousands of requests, so no sample may miss them.
 SLOWEST = [Path(f"tests/wrong/unique-ids/{name}.py")

@@ -216,5 +216,9 @@ class Twelfth(Programs, Eleventh):
         self.assertLessEqual({"queue", "cost"}, {event.get("kind") for event in events})
 
 
+class Thirteenth(Twelfth):
+    commit = "c46db12b7"
+
+
 if __name__ == "__main__":
     main()

@@ -43,7 +43,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	struct err e = { "" };
 	struct test test;
 	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
-	struct scenario *s = scenario_parse("f", (struct slice){ (const char *)data, n }, &e);
+	struct scenario *s = scenario_parse("f", (struct slice){ (const char *)data, n }, nullptr, &e);
 	if (s)
 		play(s);
 	if (!s || !scenario_test_make(s, &test, &e))

@@ -283,7 +283,7 @@ static void test_examples_of_a_demo_without_a_lab(void **)
 {
 	struct err e;
 	struct scenario *demo = scenario_parse("a.scenario",
-		SLICE("scenario: 1\ncaption: A sale.\nall sell seat=4 session=s1 seq=3\n"), &e);
+		SLICE("scenario: 1\ncaption: A sale.\nall sell seat=4 session=s1 seq=3\n"), nullptr, &e);
 	assert_non_null(dash.demo = demo);
 	press("m1\n");
 	assert_string_equal(sent, "send all sell seat=4 session=s2 seq=1");

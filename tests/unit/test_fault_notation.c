@@ -44,7 +44,7 @@ static int read_at_prompt(const char *line, struct fault *out, struct err *e)
 static int read_in_scenario(const char *line, struct fault *out, struct err *e)
 {
 	char *text = xasprintf("scenario: 1\nnodes: %d\n%s\n", NODES, line);
-	struct scenario *s = scenario_parse("s", slice_of(text), e);
+	struct scenario *s = scenario_parse("s", slice_of(text), nullptr, e);
 	struct roles roles = roles_before_run(&lanes, NULL);
 	bool is_fault = s && s->actions->kind == ACTION_FAULT;
 	int n = is_fault ? fault_command_parse(&roles, slice_of(s->actions->text), out, e) : -1;

@@ -17,7 +17,7 @@ struct refusal { const char *text, *error; };
 static struct scenario *parse(const char *text)
 {
 	struct err e = { "" };
-	struct scenario *s = scenario_parse("exam/My Test.scenario", slice_of(text), &e);
+	struct scenario *s = scenario_parse("exam/My Test.scenario", slice_of(text), nullptr, &e);
 	assert_string_equal(e.text, "");
 	assert_non_null(s);
 	return s;
@@ -86,7 +86,7 @@ static void errors_name_the_line(void **)
 	};
 	for (const struct refusal *r = cases; r < cases + ARRAY_LEN(cases); r++) {
 		struct err e = { "" };
-		assert_null(scenario_parse("f", slice_of(r->text), &e));
+		assert_null(scenario_parse("f", slice_of(r->text), nullptr, &e));
 		need_error(r, &e);
 	}
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "export/runfile.h"
+#include "judge/lab/registry.h"
 #include "quiz/quiz.h"
 #include "scenario/node_settings.h"
 #include "serve/serve_options.h"
@@ -14,7 +15,7 @@ static int save_events(struct source *s, struct recording *r, const char *path, 
 	for (uint64_t seq = 1; (event = source_at(s, seq)); seq++)
 		recording_add(r, event);
 	int64_t end_ns = source_end_ns(s), reached_ns = source_reached_ns(s);
-	return recording_save(r, slice_of(path), reached_ns > end_ns ? reached_ns : end_ns, e);
+	return recording_save(r, slice_of(path), reached_ns > end_ns ? reached_ns : end_ns, registry_node_names(), e);
 }
 
 /* The file will name the run's command, so this applies the same trust rule as repeating the run. A demo's command is

@@ -15,7 +15,6 @@
 #include "learner/lessons/guide.h"
 #include "learner/lessons/manual.h"
 #include "scenario/lesson_files.h"
-#include "scenario/node_names.h"
 #include "site.h"
 
 enum { SOURCE_MAX = 1 << 22 };
@@ -133,9 +132,10 @@ static int add_case_study_demo(struct site *s, const char *folder, struct err *e
 	struct lab *lab = lab_folder_read(folder, e);
 	if (!lab)
 		return -1;
-	node_names_declare(lab->id, folder_lab_of(lab)->node_names);
+	json_t *node_names = json_pack("{s:s*}", lab->id, lab->node_names);
+	demo_list_add_folder(&s->demos, folder, node_names);
+	json_decref(node_names);
 	lab_folder_free(lab);
-	demo_list_add_folder(&s->demos, folder);
 	return 0;
 }
 

@@ -397,7 +397,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		followed = use_test_settings(o, w, catalogue_lab(named->id), usual, nodes);
 	if (!o->nodes && !(reference && o->as_demo && !o->test))
 		nodes = default_size(o, named, followed, nodes);
-	const char *names = servers ? node_names_of(named->id) : NULL;
+	const char *names = servers ? named->node_names : NULL;
 	if (o->nodes && node_names_check_size(names, o->nodes, &e) != 0)
 		return cmd_usage(&cmd_run, "-n: %s", e.text);
 	nodes = names ? node_names_count(names) : nodes;

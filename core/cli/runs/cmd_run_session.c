@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "fabric/server_node.h"
+#include "judge/lab/registry.h"
 #include "judge/play/live/live_workloads.h"
 #include "judge/play/live/monitor.h"
 #include "judge/play/live/request_examples.h"
@@ -335,7 +336,7 @@ static void do_save(struct session *s, struct slice path)
 		.breaks_rule = json_get(s->notices.report, "violation") != NULL };
 	for (uint64_t q = 1; q <= trace_count(p->trace); q++)
 		recording_add(&r, trace_at(p->trace, q));
-	if (recording_save(&r, path, play_now(p), &e) == 0)
+	if (recording_save(&r, path, play_now(p), registry_node_names(), &e) == 0)
 		say_saved(s, arena_copy(&p->arena, path).s);
 	else
 		complain(s, e.text);

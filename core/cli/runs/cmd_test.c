@@ -393,7 +393,7 @@ static void record_test(struct plan *p, struct test_report *t)
 	const struct job *last = t->worst ? t->worst : t->last;
 	static const char *const names[] = { "PASS", "FAIL", "UNKNOWN" };
 	t->shortened = test_report_passed(t) && is_partial(p, t);
-	bool is_unchecked = t->worst && !*t->violated && rule_blames_no_node(t->worst->result.rule, t->worst->result.seen);
+	bool is_unchecked = t->worst && !*t->violated && rule_blames_no_node(t->worst->result.rule);
 	if (!p->progress || last->result.verdict == VERDICT_WORLD || t == p->recorded || is_unchecked)
 		return;
 	struct progress_result r = { .lab = p->lab->id, .test = t->test->id, .verdict = names[last->result.verdict],

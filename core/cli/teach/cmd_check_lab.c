@@ -19,7 +19,6 @@
 #include "learner/workspace/workspace_labs.h"
 #include "report/report.h"
 #include "runner/trials.h"
-#include "scenario/node_names.h"
 
 extern const struct command cmd_check_lab;
 
@@ -338,7 +337,7 @@ static int check_copy(struct check *c, const struct lab *original)
 		return cmd_usage(&cmd_check_lab, "%s", e.text);
 	printf("Checking %s%s\n", c->lab->id, for_students ? ", with only the files that students get" : "");
 	for (const struct test *t = c->lab->tests; t->id; t++)
-		if (schedule_has_warning(t, node_names_of(c->lab->id), &e))
+		if (schedule_has_warning(t, c->lab->node_names, &e))
 			printf("  note in the test %s, %s\n", t->id, e.text);
 	if (for_students)
 		check_lesson(c);

@@ -28,7 +28,6 @@ struct folder_lab {
 	int64_t grader_ms;   /* the real time that the grader may take in one run */
 	const char *includes[FOLDER_INCLUDES_MAX + 1]; /* further paths that students get; ended by NULL */
 	const char *exercise;   /* the subfolder that a learner edits; or NULL */
-	const char *node_names; /* "web,db"; NULL if the nodes are numbered */
 	/* The options of its server node (server_node.h): those lines, each node's name and port, and a few others. */
 	char *server_words[2 * (FOLDER_SERVER_LINES_MAX + 2 * FOLDER_NODES_MAX + 8)];
 	struct call calls[FOLDER_CALLS_MAX + 1];

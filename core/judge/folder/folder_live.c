@@ -114,7 +114,7 @@ static void add_assumptions(struct live_check *check, const struct folder_lab *f
 {
 	unsigned assumes = SCHEDULED_FAULTS | ASSUMES_NO_MANUAL_TIMERS | ASSUMES_CLOCKS;
 	for (const struct test *t = f->tests; t->id; t++) {
-		check->tolerates |= schedule_fault_kinds(t, f->node_names);
+		check->tolerates |= schedule_fault_kinds(t, f->lab.node_names);
 		check->tolerates |= t->disk & POWER_LOSS ? FAULT_BIT(FAULT_POWERLOSS) : 0;
 		assumes &= t->storms ? ~SCHEDULED_FAULTS : ~0u;
 	}

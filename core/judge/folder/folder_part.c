@@ -31,7 +31,7 @@ static void judge(struct play *p)
 	if (part->grader_checks)
 		grader_check(p);
 	const struct folder_lab *lab = folder_lab_of(play_lab(p));
-	bool has_one_entrance = lab->node_names && play_test(p)->day.node >= 0; /* its inner nodes get no requests */
+	bool has_one_entrance = lab->lab.node_names && play_test(p)->day.node >= 0; /* its inner nodes get no requests */
 	if (lab->server_words_n && !has_one_entrance)
 		isolated_requests_state(p);
 }

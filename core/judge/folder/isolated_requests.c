@@ -53,7 +53,7 @@ static void note_fault(struct play *p, struct partition_watch *w, const struct m
 
 void isolated_requests_state(struct play *p)
 {
-	if (folder_lab_of(play_lab(p))->node_names && play_test(p)->day.node >= 0)
+	if (play_lab(p)->node_names && play_test(p)->day.node >= 0)
 		return; /* an application with one entrance: no client ever asks its other nodes */
 	struct moment *now = arena_zero(&p->arena, sizeof *now);
 	struct partition_watch w = { 0 };

@@ -6,7 +6,6 @@
 #include "base/files.h"
 #include "base/workspace.h"
 #include "judge/lab/registry.h"
-#include "scenario/node_names.h"
 #include "folder_lab.h"
 
 enum { LAB_FILE_MAX = 1 << 18 };
@@ -60,10 +59,8 @@ const struct lab *lab_folder_load(const char *folder, struct err *e)
 	struct lab *lab = loaded ? NULL : lab_folder_read(folder, e);
 	if (!lab)
 		return loaded;
-	if (registry_add(lab, folder_lab_of(lab)->folder, e) == 0) {
-		node_names_declare(lab->id, folder_lab_of(lab)->node_names);
+	if (registry_add(lab, folder_lab_of(lab)->folder, e) == 0)
 		return lab;
-	}
 	err_wrap(e, "%s/" LAB_FILE, path_from_here(folder));
 	lab_folder_free(lab);
 	return NULL;

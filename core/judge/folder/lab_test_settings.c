@@ -150,7 +150,7 @@ static int read_faults(struct test *t, struct folder_lab *f, const struct lab_se
 	t->day.garbage = malformed;
 	t->clocks.drift_percent = (double)drift;
 	for (const struct lab_entry *entry = lab_section_get(s, "faults"); entry; entry = lab_entry_again(entry))
-		if (!slice_is(entry->value, "none") && schedule_append(t, f->node_names, &f->arena, entry->value, e) != 0)
+		if (!slice_is(entry->value, "none") && schedule_append(t, f->lab.node_names, &f->arena, entry->value, e) != 0)
 			return lab_locate(s, entry, e);
 	return 0;
 }
@@ -188,9 +188,9 @@ int lab_test_settings_read(struct test *t, struct folder_lab *f, const struct la
 	struct arena *a = &f->arena;
 	struct lanes lanes;
 	bool has_servers = f->server_words_n > 0;
-	if (read_kind(t, s, has_servers, e) != 0 || read_nodes(t, f->node_names, s, e) != 0)
+	if (read_kind(t, s, has_servers, e) != 0 || read_nodes(t, f->lab.node_names, s, e) != 0)
 		return -1;
-	node_names_init_lanes(&lanes, f->node_names, t->swarm.min_nodes, 1);
+	node_names_init_lanes(&lanes, f->lab.node_names, t->swarm.min_nodes, 1);
 	if (read_target(t, &lanes, s, e) != 0 || read_clients(t, s, e) != 0 || read_storm(t, a, &lanes, s, e) != 0 ||
 		read_faults(t, f, s, e) != 0 || read_demands(t, s, e) != 0 || read_config(t, a, s, e) != 0)
 		return -1;

@@ -28,9 +28,9 @@ static const char *with_number(struct folder_lab *f, struct slice text)
 {
 	struct lanes lanes;
 	struct slice rest = text;
-	node_names_init_lanes(&lanes, f->node_names, 1, 1);
+	node_names_init_lanes(&lanes, f->lab.node_names, 1, 1);
 	int node = lane_find(&lanes, line_take_word(&rest));
-	return f->node_names && lane_is_node(&lanes, node) ?
+	return f->lab.node_names && lane_is_node(&lanes, node) ?
 		arena_printf(&f->arena, "n%d%s%.*s", node + 1, rest.n ? " " : "", SLICE_ARG(rest)) : text.s;
 }
 
@@ -42,8 +42,9 @@ static int read_node(struct call *row, struct folder_lab *f, const struct lab_se
 		return 0;
 	row->to = with_number(f, entry->value);
 	bool is_valid = call_target_parse(&target, slice_of(row->to));
-	if (f->node_names && (!is_valid || target.first >= node_names_count(f->node_names)))
-		return lab_error(s, entry, e, "\"%.40s\" is not one of the lab's nodes (%s)", entry->value.s, f->node_names);
+	if (f->lab.node_names && (!is_valid || target.first >= node_names_count(f->lab.node_names)))
+		return lab_error(s, entry, e, "\"%.40s\" is not one of the lab's nodes (%s)", entry->value.s,
+			f->lab.node_names);
 	if (!is_valid)
 		return lab_error(s, entry, e, "`node:` takes any, all, n2, n2-n4, n2-, `NODES by FIELD`, `first of FIELD` or "
 			"`one of FIELD`, not \"%.40s\"", entry->value.s);

@@ -94,7 +94,7 @@ static bool has_other_meaning(const char *name)
 static int add_node_name(struct folder_lab *f, const char *name, struct err *e)
 {
 	struct lanes earlier;
-	node_names_init_lanes(&earlier, f->node_names, 1, 1);
+	node_names_init_lanes(&earlier, f->lab.node_names, 1, 1);
 	if (!lab_id_is_valid(name))
 		return err_set(e, "a node's name is 2 to 30 lower-case letters, digits and single dashes, and begins with a "
 			"letter, not \"%.40s\"", name);
@@ -104,7 +104,7 @@ static int add_node_name(struct folder_lab *f, const char *name, struct err *e)
 		return err_set(e, "there is already a node %s", name);
 	if (earlier.nodes == FOLDER_NODES_MAX)
 		return err_set(e, "a lab can have at most %d nodes", FOLDER_NODES_MAX);
-	f->node_names = f->node_names ? arena_printf(&f->arena, "%s,%s", f->node_names, name) : name;
+	f->lab.node_names = f->lab.node_names ? arena_printf(&f->arena, "%s,%s", f->lab.node_names, name) : name;
 	add_option(f, "node", name);
 	return 0;
 }

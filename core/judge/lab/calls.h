@@ -24,6 +24,8 @@ bool call_fits(struct slice type, const json_t *);
 
 /* "the key \"amount\" is missing, and is to be a whole number"; in the run's arena; NULL: the body has its keys. */
 const char *call_misfit(struct play *, const char *text, struct slice body);
+/* Whether in both bodies the same key has a value, or a member at any depth, that lacks the same type. */
+bool call_misfits_alike(struct play *, const char *text, struct slice body, struct slice other);
 
 /* The requests of a lab, each with one key left out or of another type, and messages that no lab knows: one by one, as
  * i goes up from 0. In the run's arena. SLICE_NONE: that was all. */

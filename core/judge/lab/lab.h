@@ -209,6 +209,7 @@ struct lab {
 	const struct live_setup *live_setup; /* LIVE_SETUP(...) of live_setup.h; NULL: it follows from the tests */
 	const struct page_request *page;     /* LAB_PAGE(...) of lab_page.h; NULL: its page uses the requests' names */
 	const char *correct_patterns; /* the advisers' patterns (advisers.c) that its correct nodes show too; or NULL */
+	const char *node_names;       /* "web,db" (node_names.h); NULL if the nodes are numbered */
 };
 
 /* 1 ms, exponential: what a test gets when it says nothing. */

@@ -31,5 +31,7 @@ void skip_field(struct play *, const struct event *e, const char *key, const cha
 bool message_is_empty(const struct play *, const struct event *);
 /* For the notice of a check that was not made: `what`, and the lesson's rule for the property if it has one. */
 const char *with_rule(struct play *, const char *what, const char *property);
+/* Whether such a notice names a rule. Labs also write "(rule 12)" themselves. */
+bool notice_names_rule(const char *notice);
 
 #endif

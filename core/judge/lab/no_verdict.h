@@ -13,8 +13,8 @@
 
 /* Ends a run in which the nodes did too little to be checked. The test does not earn its points. */
 [[noreturn]] void play_inconclusive(struct play *, const char *why);
-/* Whether a result with this rule and this `seen` says nothing about the nodes, because the checker gave up, the run
- * left the fault model, or the test could not run. The result may have been stored by any release. */
-bool rule_blames_no_node(const char *rule, const char *seen);
+/* Whether a result with this rule says nothing about the nodes, because the checker gave up, the run left the fault
+ * model, or the test could not run. */
+bool rule_blames_no_node(const char *rule);
 
 #endif

@@ -6,6 +6,7 @@ static struct {
 	const struct lab **known;  /* owned; NULL until a lab is added */
 	char **folders;            /* owned; parallel to `known`, with NULL for a built-in lab */
 	const struct lab **listed; /* owned; NULL: all */
+	json_t *node_names;        /* owned; NULL until a lab is added */
 } registry;
 
 static size_t count(const struct lab *const *labs)
@@ -52,6 +53,11 @@ const char *registry_folder(const char *id)
 	return NULL;
 }
 
+const json_t *registry_node_names(void)
+{
+	return registry.node_names;
+}
+
 int registry_add(const struct lab *lab, const char *folder, struct err *e)
 {
 	if (registry_folder(lab->id))
@@ -69,6 +75,10 @@ int registry_add(const struct lab *lab, const char *folder, struct err *e)
 	free((void *)registry.folders);
 	registry.known = known;
 	registry.folders = folders;
+	if (!registry.node_names)
+		registry.node_names = json_object();
+	if (lab->node_names)
+		json_object_set_new(registry.node_names, lab->id, json_string(lab->node_names));
 	return 0;
 }
 

@@ -19,6 +19,8 @@ const struct lab *const *registry_listed(void);
 const struct lab *registry_find(const char *id);
 /* The folder of an added lab; NULL for any other name. Static. */
 const char *registry_folder(const char *id);
+/* Maps the ID of each added lab that names its nodes to those names, for scenario_parse. Static; may be NULL. */
+const json_t *registry_node_names(void);
 
 /* The lab must live as long as the process. The folder, an absolute path, is copied. Fails if the name is taken. */
 int registry_add(const struct lab *, const char *folder, struct err *);

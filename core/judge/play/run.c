@@ -33,7 +33,6 @@
 #include "judge/play/live/monitor.h"
 #include "needs.h"
 #include "judge/lab/no_verdict.h"
-#include "scenario/node_names.h"
 #include "fabric/node_start.h"
 #include "trace/node_steps.h"
 #include "judge/lab/phase.h"
@@ -294,7 +293,7 @@ static int name_nodes(struct play *p, struct err *e)
 	const struct run_spec *spec = p->spec;
 	struct slice names = spec->compose ? buf_as_slice(&spec->compose->node_names) :
 		slice_of(server_node_names(&p->arena, spec->argv));
-	const char *declared = node_names_of(spec->lab->id);
+	const char *declared = spec->lab->node_names;
 	if (declared && !slice_is(names, declared))
 		return err_set(e, "the tests of %s need the nodes %s, each with its server from lab.txt", spec->lab->id, declared);
 	if (names.n && !lanes_name_nodes(&p->lanes, names))

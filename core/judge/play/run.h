@@ -81,6 +81,14 @@ struct measure {
 	char phase[32]; /* its id; "": none */
 };
 
+/* Begins the note that says which nodes are Byzantine from then on. Run files give that note no type of its own. */
+#define BYZANTINE_NODES_NOTE "Byzantine fault: "
+bool event_names_byzantine_nodes(const struct event *);
+
+/* Where a lab bounds the second measure, it has the same value as the first. */
+#define MEASURE_SERVER_MESSAGES "messages between nodes per request"
+#define MEASURE_PROTOCOL_MESSAGES "messages per request"
+
 /* The precision for "%.*g": four significant digits, or as many as it takes to avoid an exponent. */
 static inline int measure_digits(double value)
 {

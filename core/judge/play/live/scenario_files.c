@@ -8,17 +8,22 @@
 #include "judge/lab/registry.h"
 #include "scenario/lesson_files.h"
 
-struct scenario *scenario_load(const char *path, struct err *e)
+static struct scenario *load(const char *path, const json_t *node_names, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
 	struct scenario *s = NULL;
 	if (file_read(path, SCENARIO_FILE_MAX, &text, e) == 0) {
 		encoding_to_utf8(&text);
 		buf_cstr(&text);
-		s = scenario_parse(path, buf_as_slice(&text), e);
+		s = scenario_parse(path, buf_as_slice(&text), node_names, e);
 	}
 	buf_done(&text);
 	return s;
+}
+
+struct scenario *scenario_load(const char *path, struct err *e)
+{
+	return load(path, registry_node_names(), e);
 }
 
 static int compare_demos(const void *left, const void *right)
@@ -27,9 +32,9 @@ static int compare_demos(const void *left, const void *right)
 	return a->order != b->order ? (a->order > b->order) - (a->order < b->order) : strcmp(a->path, b->path);
 }
 
-static void add_demo(struct demo_list *list, const char *path)
+static void add_demo(struct demo_list *list, const char *path, const json_t *node_names)
 {
-	struct scenario *s = scenario_load(path, &list->problem);
+	struct scenario *s = load(path, node_names, &list->problem);
 	const struct scenario *same = s ? demo_list_find(list, s->name) : NULL;
 	if (same && s->lab && registry_folder(s->lab) && !same->lab) { /* a copy of the capstone that has kept its name */
 		scenario_free(s);
@@ -42,12 +47,12 @@ static void add_demo(struct demo_list *list, const char *path)
 }
 
 /* Only this one file, because the lab's other scenarios may be tests. */
-void demo_list_add_folder(struct demo_list *list, const char *folder)
+void demo_list_add_folder(struct demo_list *list, const char *folder, const json_t *node_names)
 {
 	char *path = xasprintf("%s/demo" SCENARIO_EXTENSION, folder);
 	if (file_exists(path)) {
 		list->demo = xrealloc(list->demo, (list->n + 2) * sizeof(struct scenario *));
-		add_demo(list, path);
+		add_demo(list, path, node_names);
 	}
 	free(path);
 }
@@ -60,10 +65,10 @@ void demo_list_open_lesson(struct demo_list *list, const char *lesson)
 		return;
 	list->demo = xcalloc(files.gl_pathc + 1, sizeof(struct scenario *));
 	for (size_t i = 0; i < files.gl_pathc; i++)
-		add_demo(list, files.gl_pathv[i]);
+		add_demo(list, files.gl_pathv[i], nullptr);
 	for (const struct lab *const *lab = registry_known(); *lab; lab++)
 		if (registry_folder((*lab)->id))
-			demo_list_add_folder(list, registry_folder((*lab)->id));
+			demo_list_add_folder(list, registry_folder((*lab)->id), registry_node_names());
 	qsort(list->demo, list->n, sizeof(struct scenario *), compare_demos);
 	globfree(&files);
 }

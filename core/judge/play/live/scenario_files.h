@@ -17,8 +17,8 @@ struct demo_list {
 void demo_list_open(struct demo_list *);
 /* Much faster, because it leaves out the demos of the other built-in labs. */
 void demo_list_open_lesson(struct demo_list *, const char *lab);
-/* Appends the demo.scenario of a lab without C, if it has one. */
-void demo_list_add_folder(struct demo_list *, const char *folder);
+/* Appends the demo.scenario of a lab without C, if it has one. `node_names` is as for scenario_parse. */
+void demo_list_add_folder(struct demo_list *, const char *folder, const json_t *node_names);
 void demo_list_close(struct demo_list *);
 /* Borrowed from the list; NULL if there is none. */
 const struct scenario *demo_list_find(const struct demo_list *, const char *name);
