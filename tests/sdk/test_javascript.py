@@ -105,9 +105,9 @@ class CommonJs(Case):
 
 
 class Host(Case):
-    def incarnations(self, count=2, script="echo/echo.js"):
+    def incarnations(self, count=2, script="echo/echo.js", options=()):
         """What each incarnation wrote, up to the host's end."""
-        command = ["node", "--experimental-vm-modules", SDK / "node_host/host.cjs", script]
+        command = ["node", "--experimental-vm-modules", *options, SDK / "node_host/host.cjs", script]
         outputs = []
         with subprocess.Popen(command, cwd=self.work, stdin=-1, stdout=-1, stderr=subprocess.STDOUT, bufsize=0) as host:
             for _ in range(count):
@@ -123,20 +123,40 @@ class Host(Case):
         return outputs
 
     def check_fresh_state(self, head):
+        """It counts its open copies of a file, because Node.js's threads can change a descriptor's number."""
         self.write(head + NODE % """
+            const file = fs.fstatSync(fs.openSync("dlab.json"));
+            fs.readFileSync("dlab.json");
+            fs.appendFileSync("scratch", Buffer.from("x"));
+            const copies = fs.readdirSync("/proc/self/fd").map((fd) => fs.statSync(`/proc/self/fd/${fd}`,
+                { throwIfNoEntry: false })).filter((other) => other?.ino === file.ino && other.dev === file.dev);
             console.log("state", counter.next(), globalThis.left, [].left, fs.left, process.listenerCount("exit"),
-                        Math.max(1, 2), fs.openSync("dlab.json"), Math.random(), Buffer.alloc(1) instanceof Uint8Array);
+                        Math.max(1, 2), copies.length, Math.random(), Buffer.alloc(1) instanceof Uint8Array);
             globalThis.left = Array.prototype.left = fs.left = 1;
             Math.max = Math.min;
             process.on("exit", () => console.log("too late"));
             setInterval(() => console.log("too late"), 1)""")
         first, second = self.incarnations()
-        self.assertRegex(first, r"state 1 undefined undefined undefined \d 2 \d+ 0\.\d+ true")
+        self.assertRegex(first, r"state 1 undefined undefined undefined \d 2 1 0\.\d+ true")
         self.assertEqual(first, second)
 
     def test_es_modules_start_fresh(self):
         self.write("let count = 0;\nexport const next = () => ++count;\n", "counter.js")
         self.check_fresh_state(IMPORT + 'import fs from "fs";\nimport * as counter from "./counter.js";\n')
+
+    def test_files_that_the_runtime_opened_are_left_alone(self):
+        self.use_commonjs()
+        (self.work / "runtime.cjs").write_text("""
+            const { openSync, closeSync, fstatSync, writeSync } = require("fs");
+            const early = openSync("dlab.json");
+            let late;
+            setImmediate(() => closeSync(early));
+            Object.defineProperty(globalThis, "background", { value: () => {
+                if (late) writeSync(1, `still open ${fstatSync(late).isFile()}\\n`);
+                else late = [openSync("dlab.json"), openSync("dlab.json")][1];
+            } });""")
+        self.write(REQUIRE + NODE % "background()")
+        self.assertIn("still open true", self.incarnations(options=["--require", "./runtime.cjs"])[-1])
 
     def test_commonjs_starts_fresh(self):
         self.use_commonjs()

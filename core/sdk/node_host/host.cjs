@@ -19,7 +19,7 @@ const END = "\0end\n";
 const READY = "\0ready\n";
 const STACK_FRAME = Buffer.from("    at ");
 
-const { closeSync, readdirSync, readlinkSync, readSync, writeSync } = fs;
+const { closeSync, openSync, readlinkSync, readSync, writeSync } = fs;
 const { setImmediate, setTimeout } = timers;
 const command = [process.argv[0], path.resolve(process.argv[2]), ...process.argv.slice(3)];
 
@@ -28,6 +28,8 @@ let isEnding = false;
 let realTimers = [];
 /** @type {string[]} the names of this incarnation's own variables */
 let variables = [];
+/** @type {Set<number>} the program's own. Node.js's threads open files too, at any time. */
+const openFiles = new Set();
 
 // --- what the program calls ---
 
@@ -52,6 +54,19 @@ function writeOutput(fd, data, ...rest) {
   return writeSync(fd, data, ...rest);
 }
 
+/** @param {unknown[]} args */
+function openFile(...args) {
+  const fd = openSync(...args);
+  openFiles.add(fd);
+  return fd;
+}
+
+/** @param {number} fd */
+function closeFile(fd) {
+  openFiles.delete(fd);
+  closeSync(fd);
+}
+
 function replaceFunctions() {
   const replacements = {
     setImmediate: (/** @type {unknown[]} */ ...args) => (isEnding ? undefined : setImmediate(...args)),
@@ -63,7 +78,7 @@ function replaceFunctions() {
   Object.setPrototypeOf(replacements.setImmediate, setImmediate); // for util.promisify
   Object.assign(timers, replacements);
   Object.assign(globalThis, replacements);
-  Object.assign(fs, { readSync: readInput, writeSync: writeOutput });
+  Object.assign(fs, { readSync: readInput, writeSync: writeOutput, openSync: openFile, closeSync: closeFile });
 }
 
 // --- incarnations ---
@@ -89,16 +104,10 @@ function startIncarnation() {
   loader.run(command[1]);
 }
 
-function openFiles() {
-  return readdirSync("/proc/self/fd").filter((/** @type {string} */ fd) => fs.existsSync(`/proc/self/fd/${fd}`));
-}
-
 function closeFiles() {
-  const open = readdirSync("/proc/self/fd");
-  if (open.length === ownFiles.length + 1) return; // the listing has a descriptor too
-  for (const fd of openFiles().filter((/** @type {string} */ fd) => !ownFiles.includes(fd))) {
+  for (const fd of openFiles) {
     if (!readlinkSync(`/proc/self/fd/${fd}`).startsWith("/")) doubt("it has opened something other than a file");
-    closeSync(Number(fd));
+    closeFile(fd);
   }
 }
 
@@ -135,7 +144,6 @@ replaceFunctions();
 const restoreBuiltins = builtins.prepare();
 const ownVariables = { ...process.env };
 const ownEnvironment = JSON.stringify(process.env);
-const ownFiles = openFiles();
 const ownListeners = processListeners();
 const ownResources = process.getActiveResourcesInfo().length; // Node.js 26 has a handle for a pipe by now
 setImmediate(startIncarnation);
