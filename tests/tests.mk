@@ -44,8 +44,10 @@ $(BUILD)/libdlab.a: $(OBJ) $(BUILD)/tests/unit/no_commands.o
 
 # Most unit tests link much of the library, which gold does faster than the default linker.
 TEST_LINKER = $(if $(SANITIZE),,$(if $(shell command -v ld.gold),-fuse-ld=gold))
+# A test's function __wrap_NAME takes the place of the library's NAME.
+FAKES = $(shell grep -o '__wrap_[a-z_]*' tests/unit/test_$*.c | sed 's/__wrap_/-Wl,--wrap=/' | sort -u)
 $(BUILD)/tests/test_%: $(BUILD)/tests/unit/test_%.o $(BUILD)/libdlab.a
-	$(LINK) $(TEST_LINKER) $(shell pkg-config --libs cmocka)
+	$(LINK) $(TEST_LINKER) $(FAKES) $(shell pkg-config --libs cmocka)
 
 $(BUILD)/tests/replay_fuzz_%: $(BUILD)/tests/fuzz/fuzz_%.o $(BUILD)/tests/fuzz/replay_main.o $(BUILD)/libdlab.a
 	$(LINK) -Wl,-Map=$@.map

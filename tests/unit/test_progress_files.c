@@ -19,18 +19,21 @@ extern const struct command cmd_reset, cmd_clean;
 
 static struct { bool exists, fails, is_open, was_dry; int leftovers; } engine;
 
-struct docker *docker_open(struct err *)
+typeof(docker_open) __wrap_docker_open;
+struct docker *__wrap_docker_open(struct err *)
 {
 	engine.is_open = engine.exists;
 	return engine.exists ? (struct docker *)(void *)&engine : NULL;
 }
 
-void docker_close(struct docker *)
+typeof(docker_close) __wrap_docker_close;
+void __wrap_docker_close(struct docker *)
 {
 	engine.is_open = false;
 }
 
-int docker_sweep(struct docker *d, bool dry, struct docker_swept *n, struct err *e)
+typeof(docker_sweep) __wrap_docker_sweep;
+int __wrap_docker_sweep(struct docker *d, bool dry, struct docker_swept *n, struct err *e)
 {
 	assert_non_null(d);
 	engine.was_dry = dry;

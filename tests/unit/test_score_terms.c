@@ -33,12 +33,14 @@ static struct buf transcript;
 /* --- fakes --- */
 
 /* Reading every lab's starters and solutions would take most of a run's time. */
-int starter_kit_make(const char *folder, const char *, struct err *e)
+typeof(starter_kit_make) __wrap_starter_kit_make;
+int __wrap_starter_kit_make(const char *folder, const char *, struct err *e)
 {
 	return folder_make(folder, e);
 }
 
-int look_learn(struct gradebook *, const char *, struct references *, struct err *)
+typeof(look_learn) __wrap_look_learn;
+int __wrap_look_learn(struct gradebook *, const char *, struct references *, struct err *)
 {
 	return 0;
 }

@@ -30,7 +30,8 @@ static struct fake *fake_of(const struct play *p)
 	return (struct fake *)(uintptr_t)p;
 }
 
-void play_pump(struct play *p, int64_t until_ns)
+typeof(play_pump) __wrap_play_pump;
+void __wrap_play_pump(struct play *p, int64_t until_ns)
 {
 	struct fake *f = fake_of(p);
 	assert_true(until_ns >= f->now_ns);
@@ -38,7 +39,8 @@ void play_pump(struct play *p, int64_t until_ns)
 	f->pumps++;
 }
 
-uint64_t play_record(struct play *p, struct event *e)
+typeof(play_record) __wrap_play_record;
+uint64_t __wrap_play_record(struct play *p, struct event *e)
 {
 	struct fake *f = fake_of(p);
 	assert_int_equal(e->kind, EVENT_SOCK);
@@ -47,12 +49,14 @@ uint64_t play_record(struct play *p, struct event *e)
 	return 1;
 }
 
-struct socks **play_socks(struct play *p)
+typeof(play_socks) __wrap_play_socks;
+struct socks **__wrap_play_socks(struct play *p)
 {
 	return &p->socks;
 }
 
-int play_dial(struct play *p, int node, struct dialled *d)
+typeof(play_dial) __wrap_play_dial;
+int __wrap_play_dial(struct play *p, int node, struct dialled *d)
 {
 	assert_int_equal(node, 0);
 	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK),
@@ -60,18 +64,21 @@ int play_dial(struct play *p, int node, struct dialled *d)
 	return socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 }
 
-bool play_time_is_exact(const struct play *p)
+typeof(play_time_is_exact) __wrap_play_time_is_exact;
+bool __wrap_play_time_is_exact(const struct play *p)
 {
 	(void)p;
 	return false;
 }
 
-int64_t play_now(const struct play *p)
+typeof(play_now) __wrap_play_now;
+int64_t __wrap_play_now(const struct play *p)
 {
 	return fake_of(p)->now_ns;
 }
 
-struct arena *play_arena(struct play *p)
+typeof(play_arena) __wrap_play_arena;
+struct arena *__wrap_play_arena(struct play *p)
 {
 	return &p->arena;
 }
