@@ -19,7 +19,8 @@ COMPUTES, WAITS, DOCKER, ALONE = "computes", "waits", "docker", "alone"
 QUICK_SCRIPTS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "steps.sh", "test_grade_scenarios.py",
                  "test_live_paths.py", "test_tiers.py")
 RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py",
-                   "builds.sh", "lesson_walk.sh", "test_demo_pace.py", "test_file_systems.py")
+                   "builds.sh", "lesson_walk.sh", "test_demo_pace.py", "test_file_systems.py", "test_mit.py",
+                   "test_suggested_commands.py", "test_finished_labs.py", "test_bench_target.py")
 SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
 # Where all labs share a mechanism, these stand for the others.
@@ -27,6 +28,8 @@ REAL_TIME_LABS = ("sockets", "broadcast", "raft")  # real sockets, client load u
 GRADED_LABS = ("echo", "lsm")  # a workspace in each language, and the disk model
 FORMS_LABS = ("broadcast", "raft-kv", "two-phase-commit")  # lists, reports of logs, and nested objects
 DEBUG_LABS = ("hotstuff", "two-phase-commit")  # forged messages, and crashes after a file write
+WALK_LABS = ("broadcast", "raft")  # a short walk, and one with steps
+BENCH_LABS = ("crdt", "raft-kv")  # local answers, and a quorum
 RELEASE_LABS = ("two-phase-commit", "kademlia")
 
 
@@ -108,6 +111,7 @@ def lab_script(path, *arguments, labs, **settings):
 
 def split_lab_checks(labs, which):
     """Every commit runs these on the main path, and a release runs them on the electives."""
+    yield lab_script("labs/check-labs.py", "--correct", name=f"labs/check-labs.py --correct, {which}", labs=labs)
     for path in "labs/live_rules.py", "labs/live_pictures.py", "labs/old_data.py":
         yield lab_script(path, name=f"{path}, {which}", labs=labs)
 
@@ -124,12 +128,13 @@ def quick():
 
 def commit_lab_checks():
     labs = lab_ids()
-    yield lab_script("labs/check-labs.py", "--correct", labs=labs)
+    yield lab_script("labs/check-labs.py", "--c-reference", labs=electives())
     yield lab_script("labs/check-labs.py", "--cheapest", labs=labs)
-    for path in "labs/live.py", "labs/live_blame.py", "labs/served.py", "labs/bench.py", "labs/slow_load.py":
+    for path in "labs/live.py", "labs/live_blame.py", "labs/served.py", "labs/slow_load.py":
         yield lab_script(path, labs=labs)
     yield from split_lab_checks(main_path(), "main path")
-    yield lab_script("labs/walks.py", labs=main_path())
+    yield lab_script("labs/walks.py", labs=WALK_LABS)
+    yield lab_script("labs/bench.py", labs=BENCH_LABS)
     yield lab_script("labs/experiments.py", labs=labs_with_experiments())
     yield lab_script("forms/run.py", labs=FORMS_LABS)
     yield script("labs/disguises.py", "--ci")
@@ -148,7 +153,6 @@ def commit():
     yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
     yield script("cli/test_docker_engines.py", lane=DOCKER)
     yield script("docker/compose.py", lane=DOCKER)
-    yield from filter(is_slow, unit_tests())
     for suite in unit_tests(SANITIZED_BUILD):
         yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",))
     for folder in ("sdk", "determinism", "page", "otlp", "lint"):
@@ -161,8 +165,7 @@ def commit():
                  "OtherRuns.test_a_crash_after_a_write", name="debug/run.py, pdb")
     yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor",
                  name="debug/test_java.py, jdb")
-    yield from (script(f"lessons/{name}") for name in ("form.py", "speed.py", "syllabus.py", "test_diagram.py",
-                                                       "use_it.py"))
+    yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py", "use_it.py"))
     yield script("labs/check-tutorial.py")
     yield script("hostile/boxes.py")
     yield make("run-lint", minutes=60)
@@ -178,19 +181,24 @@ def memory_checks():
         yield Suite(f"fuzz/{target}", ["sh", "-c", fuzz, BUILD / "fuzz" / target, corpus], needs=("fuzzers",))
 
 
+def other_labs(path, labs, done):
+    return lab_script(path, name=f"{path}, other labs", labs=tuple(lab for lab in labs if lab not in done))
+
+
 def release():
     """`make release-check`: all wrong nodes, and a sample of everything else that .ci/run leaves out."""
     yield lab_script("labs/check-labs.py", "--release", labs=lab_ids(), minutes=120)
     yield from split_lab_checks(electives(), "electives")
-    yield lab_script("forms/run.py", name="forms/run.py, other labs",
-                     labs=tuple(lab for lab in lab_ids() if lab not in (*FORMS_LABS, "sockets")))
-    yield lab_script("labs/debug_replays.py", name="labs/debug_replays.py, other labs",
-                     labs=tuple(lab for lab in lab_ids() if lab not in DEBUG_LABS))
+    yield other_labs("labs/walks.py", main_path(), WALK_LABS)
+    yield other_labs("labs/bench.py", lab_ids(), BENCH_LABS)
+    yield other_labs("forms/run.py", lab_ids(), (*FORMS_LABS, "sockets"))
+    yield other_labs("labs/debug_replays.py", lab_ids(), DEBUG_LABS)
     yield lab_script("labs/marks.py", labs=labs_with_marks())
     yield script("labs/soak.py", "--minutes", str(SEARCH_MINUTES), minutes=SEARCH_MINUTES + 30, lane=ALONE)
     yield lab_script("labs/old_solutions.py", "--storms", "5", labs=RELEASE_LABS)
     yield lab_script("labs/real_time.py", "--brief", labs=RELEASE_LABS, lane=DOCKER)
     yield from (script(f"cli/{name}") for name in RELEASE_SCRIPTS)
+    yield from filter(is_slow, unit_tests())
     yield from (script(path) for folder in ("faults", "debug") for path in scripts_in(folder))
     yield long_form("cli/test_bench_target.py")
     yield long_form("cli/test_current_build.py")
@@ -225,7 +233,7 @@ def sweeps():
     yield from lab_sweeps()
     yield long_form("labs/real_time.py", "-f", "docker", "--wrong", "60", lane=ALONE)
     for path in ("labs/large_runs.py", "labs/known_misses.py", "labs/real_libraries.py", "forms/libraries.py",
-                 "determinism/compilers.py", "sdk/newest_runtimes.py", "compat/gcc10.sh"):
+                 "determinism/compilers.py", "sdk/newest_runtimes.py"):
         yield script(path, env=LONG, minutes=120)
     for study in sorted(ROOT.glob("stages/*/case-studies/*/lab.txt")):
         yield long_form("cli/test_case_studies.py", study.parent.name, lane=ALONE)

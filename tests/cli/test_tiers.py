@@ -73,7 +73,10 @@ class Tiers(unittest.TestCase):
             chosen = tiers.choose([suite for name in names for suite in tiers.TIERS[name]()], [])
             return times.total([recorded[suite.name] for suite in chosen if suite.name in recorded])
         self.assertLess(total("quick", "commit").cpu / 2, 45 * 60, ".ci/run should take 45 minutes on two cores")
-        self.assertLess(total("release").wall, 120 * 60, "make release-check should take two hours")
+        in_turn = [recorded[suite.name] for suite in tiers.release()
+                   if suite.lane in (tiers.DOCKER, tiers.ALONE) and suite.name in recorded]
+        self.assertLess(total("release").cpu / 2 + times.total(in_turn).wall, 120 * 60,
+                        "make release-check should take two hours")
 
     def test_the_search_skips_what_it_had_no_time_for_and_goes_on_there(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -122,8 +125,12 @@ class Tiers(unittest.TestCase):
 
     def test_every_lab_and_node_is_checked(self):
         labs = {lab["id"] for lab in json.loads(dlab("list --json").stdout)["labs"]}
-        for tier, depth in (tiers.commit, "--correct"), (tiers.commit, "--cheapest"), (tiers.release, "--release"):
-            self.assertEqual({lab for suite, lab in work(tier()) if suite == f"labs/check-labs.py {depth}"}, labs)
+        def checked(tier, depth):
+            return {lab for suite, lab in work(tier()) if suite.startswith(f"labs/check-labs.py {depth}")}
+        self.assertEqual(checked(tiers.commit, "--correct") | checked(tiers.commit, "--c-reference"), labs)
+        self.assertEqual(checked(tiers.commit, "--correct") | checked(tiers.release, "--correct"), labs)
+        self.assertEqual(checked(tiers.commit, "--cheapest"), labs)
+        self.assertEqual(checked(tiers.release, "--release"), labs)
         for top in tiers.TESTS / "right", tiers.TESTS / "wrong":
             self.assertLessEqual({path.relative_to(top).parts[0] for path in top.rglob("*.py")}, labs)
 

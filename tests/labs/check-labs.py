@@ -24,7 +24,7 @@
 
 By default it checks all of that, with every storm and as many further seeds as fit into a share of processor time. --quick,
 --release, --short and --sample check less (DEPTHS, below). The last three give a wrong solution only its recorded seed.
---correct runs only the correct nodes and a starter.
+--correct runs only the correct nodes and a starter, and --c-reference only one of those nodes.
 --cheapest runs one wrong solution or row for each place. --record finds the seeds and the cheapest nodes again.
 --verdicts prints what each wrong solution is told, to be read.
 
@@ -104,6 +104,7 @@ DEPTHS = {
     "short": Depth(briefly=("c",), all_wrong=True, texts=False, recorded=True, rerun_one_in=12, optimization="-O1"),
     "correct": Depth(briefly=(*LANGUAGES, "right"), c_storms=50, starters=1, any_wrong=False, texts=False,
                      optimization="-O1"),
+    "c-reference": Depth(briefly=("c",), c_storms=50, starters=1, any_wrong=False, texts=False, optimization="-O1"),
     "release": Depth(("c",), all_storms=("c",), all_wrong=True, texts=False, recorded=True, rerun_one_in=12,
                      search=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
@@ -539,6 +540,7 @@ def read_options():
                        ("texts", "the lesson, the hints and the rules"),
                        ("short", "the C reference with a few storms, and every wrong solution"),
                        ("correct", "every correct node on each of its tests, with a few storms"),
+                       ("c-reference", "the same, but only for the C reference"),
                        ("release", "the C reference with all storms, and every wrong solution"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
                        ("wrong", "the texts, and every wrong solution with its recorded seed"),
