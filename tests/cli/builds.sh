@@ -33,7 +33,7 @@ cp -a "$root"/{core,docker,labs,stages,solutions,tui,Makefile} tree/
 holds 'a new lab' env DLAB_HOME="$PWD/tree" "$dlab" new-lab one-thing --stage 3 --title 'a thing'
 tar -C tree -xf "$root/tests/compat/releases/one-file-lab.tar.xz" # from `dlab new-lab one-file --stage 2` at e03e90db
 # with what is built already, make has only the two labs to compile
-cp -a "$root"/build/{core,labs,tui,units,step,dlab,libdlab.a,step.o,flags.stamp,labs.*} tree/build/
+cp -a "$root"/build/{core,docker,labs,tui,flags.stamp,*.h,*.so} tree/build/
 cp -a "$root"/tests/{*.py,labs} tree/tests/
 holds 'it builds without a warning' bash -c 'make -s -C tree WERROR=1 build/dlab &&
 	[ tree/build/labs/one-thing/one-thing.o -nt tree/labs/one-thing/one-thing.c ]'

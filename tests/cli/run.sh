@@ -386,7 +386,7 @@ holds 'the lab comes last in its stage' bash -c 'grep -H . tree/stages/03-*/*/po
 holds 'no mark of the template is left' no_match -rE "@[A-Z_]+@" tree/labs/one-thing/one-thing.c tree/stages/03-*/one-thing tree/solutions tree/tests
 expect 2 'one-thing.c already exists' env DLAB_HOME="$PWD/tree" "$dlab" new-lab one-thing --stage 3
 holds 'the judge compiles without a warning' cc -std=c23 -D_GNU_SOURCE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror \
-	$(printf -- '-I%s ' tree/core/*/ tree/core/judge/*/ tree/core/judge/play/*/) -c tree/labs/one-thing/one-thing.c -o judge.o
+	$(printf -- '-iquote %s ' tree/core tree/core/{base,trace,judge} tree/core/judge/*/ tree/core/judge/play/*/) -c tree/labs/one-thing/one-thing.c -o judge.o
 holds 'the judge has less than 45 lines' bash -c '[ "$(wc -l < tree/labs/one-thing/one-thing.c)" -lt 45 ]'
 expect 2 'labs/parts holds the code that labs share' "$dlab" new-lab parts --stage 3
 

@@ -27,7 +27,7 @@ def setUpModule():
     WORK = Path(scratch.name)
     sources = ["tests/cli/codec_records.c", "labs/codec/codec_wire.c", "labs/codec/codec_samples.c",
                "core/base/base.c", "core/base/arena.c"]
-    subprocess.run([*shlex.split(os.environ.get("CC", "cc")), "-D_GNU_SOURCE", "-Icore/base", *sources,
+    subprocess.run([*shlex.split(os.environ.get("CC", "cc")), "-D_GNU_SOURCE", "-Icore", "-Icore/base", *sources,
                     "-o", WORK / "records"], cwd=ROOT, check=True)
     ROWS = [json.loads(line) for line in subprocess.check_output([WORK / "records"]).splitlines()]
     assert len(ROWS) == 1000

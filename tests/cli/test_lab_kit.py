@@ -41,8 +41,9 @@ class LabKit(Case):
 
     def test_rows(self):
         (self.folder / "trial.c").write_text(LAB)
-        includes, libraries = (run("make", "-s", "--no-print-directory", "--eval", f"options: ; @echo $({name})",
-                                   "options", cwd=ROOT).stdout.split() for name in ("INCLUDES", "LIBS"))
+        includes, libraries = (run("make", "-s", "--no-print-directory", "--eval", f"options: ; @echo {value}",
+                                   "options", cwd=ROOT).stdout.split()
+                               for value in ("$(INCLUDES) $(KIT_INCLUDES)", "$(LIBS)"))
         run("cc", "-D_GNU_SOURCE", *includes, "-o", self.folder / "dlab", self.folder / "trial.c",
             BUILD / "core/cli/main.o", BUILD / "libdlab.a", *libraries, cwd=ROOT)
         run("cc", "-I", ROOT / "core/sdk/c", "-o", "node", ROOT / "solutions/echo/c/echo.c", "-lm", cwd=self.folder)

@@ -200,8 +200,8 @@ class Programs:
         texts = {source: with_own_headers(source, labs) for source in sorted(labs.glob("**/*.c"))}
         self.assertTrue(texts)
         sources = [source for source, text in texts.items() if text not in self.compiled]
-        options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL)", "options",
-                      cwd=ROOT).stdout
+        options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL) $(KIT_INCLUDES)",
+                      "options", cwd=ROOT).stdout
         if sources:
             run("cc", "-std=c23", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", labs,
                 *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)

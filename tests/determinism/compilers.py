@@ -19,7 +19,7 @@ STORMS = 20
 
 def build_with_clang():
     folder = BUILD / "clang"
-    run("make", "-s", "-C", ROOT, f"-j{os.cpu_count()}", "CC=clang", "OPT=-O0", "HARDEN=-fPIE",
+    run("make", "-s", "-C", ROOT, f"-j{os.cpu_count()}", "CC=clang-22", "OPT=-O0", "HARDEN=-fPIE",
         f"BUILD={folder}", folder / "dlab")
     return folder / "dlab"
 

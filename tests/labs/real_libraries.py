@@ -118,7 +118,7 @@ def build(library):
     NODES.mkdir(parents=True, exist_ok=True)
     if sources := sorted(folder.glob("*.c")):
         flags = ["-Wall", "-Wextra", "-Wno-unused-parameter", "-Werror", "-I", ROOT / "core/sdk/c"]
-        run("clang-tidy", "--quiet", "--checks=-clang-analyzer-*", *sources, "--", *flags)
+        run("clang-tidy-22", "--quiet", "--checks=-clang-analyzer-*", *sources, "--", *flags)
         run("cc", "-O2", *flags, "-o", node, *sources, "-lraft", "-lm")
     else:
         env = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}

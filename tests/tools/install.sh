@@ -104,7 +104,7 @@ case $1 in real-libraries)
 	want golang-github-hashicorp-raft-dev test -d /usr/share/gocode/src/github.com/hashicorp/raft
 	want golang-github-hashicorp-memberlist-dev test -d /usr/share/gocode/src/github.com/hashicorp/memberlist
 	want libraft-dev header raft.h
-	want clang-tidy command -v clang-tidy
+	want clang-tidy-22 command -v clang-tidy-22
 	;;
 esac
 case $1 in libraries) want php-cli command -v php ;; esac
@@ -122,7 +122,7 @@ case $1 in docker)
 	;;
 esac
 case $1 in all | lint)
-	want clang-tidy command -v clang-tidy
+	want clang-tidy-22 command -v clang-tidy-22
 	want flake8 command -v flake8
 	want mypy command -v mypy
 	want shellcheck command -v shellcheck
@@ -140,9 +140,11 @@ case $1 in all)
 	want python3-fusepy test -e /usr/lib/python3/dist-packages/fusepy.py
 	want fuse3 command -v fusermount
 	want clang command -v clang
-	want llvm command -v llvm-cov
-	want libclang-rt-dev sh -c 'ls /usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-x86_64.a /usr/lib/clang/*/lib/linux/libclang_rt.fuzzer-x86_64.a 2>/dev/null | grep -q .'
-	want "gcc-aarch64-linux-gnu libc6-dev-arm64-cross" command -v aarch64-linux-gnu-gcc
+	want clang-22 command -v clang-22
+	want llvm-22 command -v llvm-cov-22
+	want libclang-rt-22-dev installed '/usr/lib/llvm-22/lib/clang/22/lib/*/libclang_rt.fuzzer*.a'
+	want libc6-dev-arm64-cross test -e /usr/aarch64-linux-gnu/include/stdio.h
+	want libclang-rt-dev installed '/usr/lib/llvm-14/lib/clang/*/lib/linux/libclang_rt.asan*.a' # a learner's clang
 	want valgrind command -v valgrind
 	want gdb command -v gdb
 	want cargo test -x /usr/bin/cargo

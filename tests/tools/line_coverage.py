@@ -47,7 +47,7 @@ def share_profiles():
 def llvm_cov(*words):
     first, *others = programs()
     objects = [f"-object={path}" for path in others]
-    command = ["llvm-cov", *words, f"-instr-profile={MERGED}", first, *objects, ROOT / "core", ROOT / "tui"]
+    command = ["llvm-cov-22", *words, f"-instr-profile={MERGED}", first, *objects, ROOT / "core", ROOT / "tui"]
     return subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout
 
 
@@ -79,7 +79,8 @@ def print_unused(functions):
 
 
 def report():
-    subprocess.run(["llvm-profdata", "merge", "--failure-mode=all", "-o", MERGED, *PROFILES.iterdir()], check=True)
+    subprocess.run(["llvm-profdata-22", "merge", "--failure-mode=all", "-o", MERGED, *PROFILES.iterdir()],
+                   check=True)
     [data] = json.loads(llvm_cov("export", "-skip-expansions"))["data"]
     print_folders(data["files"])
     print_unused(data["functions"])
