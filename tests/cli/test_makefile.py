@@ -12,7 +12,7 @@ OLD_COMPILER = '#!/bin/sh\n[ "$1" != -dumpversion ] || { echo 12; exit; }\ncase 
 class Makefile(Case):
     def setUp(self):
         super().setUp()
-        for name in "core", "docker", "labs/echo", "tui/screen":
+        for name in "core", "docker", "labs/echo", "labs/parts", "tui/screen":
             shutil.copytree(ROOT / name, self.folder / name)
         shutil.copy(ROOT / "Makefile", self.folder)
         old = self.folder / "old/cc"
