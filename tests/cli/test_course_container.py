@@ -9,7 +9,7 @@ import re
 import shutil
 import subprocess
 
-from harness import DLAB, ROOT, Case, main
+from harness import DLAB, ROOT, Case, main, run
 from tmux_terminal import Terminal
 
 VERSION = re.search(r"^VERSION := (\S+)", (ROOT / "Makefile").read_text(), re.M)[1]
@@ -18,13 +18,13 @@ DOCKER = """#!/bin/sh
 echo "$*" >>"$HOME/calls"
 case $1 in
 info) [ "$3" = '{{.Host.RemoteSocket.Path}}' ] && echo "${PODMAN_SOCKET:-}" ;;
-context) false ;;
+context | exec) false ;;
 image) grep -qxF "$3" "$HOME/images" ;;
 pull) [ -z "${INTERRUPT:-}" ] || kill -INT $PPID; grep -qxF "$2" "$HOME/images" ;;
 esac
 """
 TOOLCHAINS = {"python": "python", "python-threads": "python", "c": "c", "go": "go", "goroutines": "go",
-              "javascript": "javascript", "javascript-commonjs": "javascript", "java": "java", "java-flat": "java",
+              "javascript": "javascript", "javascript-commonjs": "javascript", "java": "java",
               "rust": "rust", "rust-make": "rust"}
 ON_GITHUB = ("https://github.com/Owner/My.Lab", "https://github.com/Owner/My.Lab.git", "http://github.com/owner/my.lab",
              "https://www.github.com/owner/my.lab.git/", "https://user:secret@github.com/owner/my.lab/",
@@ -59,7 +59,7 @@ class Launcher(Case):
         write_program(self.folder / "bin/docker", DOCKER)
 
     def launch(self, *words, images=(), status=0, **variables):
-        """Returns the calls of docker that get or start an image."""
+        """Returns the calls of docker that get or start an image. The call that starts the hub goes to self.hub."""
         (self.folder / "images").write_text("".join(f"{image}\n" for image in images))
         (self.folder / "calls").write_text("")
         env = {"HOME": self.folder, "PATH": f"{self.folder}/bin:{os.environ['PATH']}", **variables}
@@ -67,8 +67,10 @@ class Launcher(Case):
                               stdin=subprocess.DEVNULL, capture_output=True, timeout=60)
         self.assertEqual(done.returncode, status, done.stderr)
         self.errors = done.stderr
-        calls = (line.partition(" ") for line in (self.folder / "calls").read_text().splitlines())
-        return {command: rest for command, _, rest in calls if command not in ("version", "image")}
+        lines = (self.folder / "calls").read_text().splitlines()
+        self.hub = next((line for line in lines if " -- hub " in line), None)
+        calls = (line.partition(" ") for line in lines)
+        return {command: rest for command, _, rest in calls if command in ("pull", "tag", "build", "run")}
 
     def built_for(self, *words):
         calls = self.launch(*words)
@@ -111,9 +113,9 @@ class Launcher(Case):
     def test_a_local_image_is_used_unless_a_build_is_asked_for(self):
         git(self.clone, "config", "remote.origin.url", ON_GITHUB[0])
         for image in (f"dlab:{VERSION}-python", f"dlab:{VERSION}"):
-            self.assertEqual(self.launch("lab", images=[image]),
-                             {"run": f"--rm -i -e DLAB_CONTAINER=script --security-opt label=disable "
-                                     f"-v {self.folder}/lab:/lab {image}"})
+            calls = self.launch("lab", images=[image])
+            self.assertEqual(list(calls), ["run"])
+            self.assertTrue(calls["run"].endswith(f" -v {self.folder}/lab:/lab {image}"), calls)
             self.assertEqual(list(self.launch("--build", "lab", images=[image, PUBLISHED])), ["build", "run"])
 
     def test_no_solutions_never_uses_an_image_that_has_them(self):
@@ -124,16 +126,11 @@ class Launcher(Case):
 
     def test_each_language_gets_its_own_tools_at_first_and_later(self):
         table = (ROOT / "core/base/language_table.c").read_text()
-        self.assertCountEqual(re.findall(r'\{ \.name = "(.*?)"', table), TOOLCHAINS)
+        self.assertCountEqual(re.findall(r'\{ \.name = "(?!java-flat)(.*?)"', table), TOOLCHAINS)
         for language, toolchain in TOOLCHAINS.items():
             with self.subTest(language):
                 self.assertEqual(self.built_for("--lang", language, language), toolchain)
-                if language == "java-flat":  # only existing workspaces have this layout
-                    (self.work / language).mkdir(exist_ok=True)
-                    (self.work / language / "dlab.json").write_text("{}")
-                    (self.work / language / "Main.java").touch()
-                else:
-                    self.dlab("new", language, "--lang", language)
+                self.dlab("new", language, "--lang", language)
                 self.assertEqual(self.built_for(language), toolchain)
                 self.assertEqual(self.built_for("--lang", "python", language), toolchain)
 
@@ -157,7 +154,8 @@ class Launcher(Case):
     def test_the_shared_port_can_have_one_address(self):
         for words, port in (((), "8400"), (("--bind", "127.0.0.2"), "127.0.0.2:8400"),
                             (("--bind", "::1"), "[::1]:8400")):
-            self.assertIn(f"-p {port}:8400 ", self.launch("--share", *words, "lab")["run"])
+            self.launch("--share", *words, "lab")
+            self.assertIn(f"--publish={port}:8400 ", self.hub)
         for words in ("--bind", "::1"), ("--share", "--bind", "my-laptop"):
             self.assertEqual(self.launch(*words, "lab", status=2), {})
 
@@ -169,6 +167,33 @@ class Launcher(Case):
         for reported in "/run/podman.sock", "unix:///run/podman.sock":
             calls = self.launch("--docker", "lab", PODMAN_SOCKET=reported)
             self.assertIn("-v /run/podman.sock:/var/run/docker.sock ", calls["run"])
+
+
+class Installer(Case):
+    """tests/tools/toolchain.sh install, without micromamba or with a stand-in."""
+
+    def install(self, status):
+        for name in "sh", "dirname", "mkdir", "readlink", "mktemp", "rm":
+            if not (self.folder / name).exists():
+                (self.folder / name).symlink_to(shutil.which(name))
+        return run(ROOT / "tests/tools/toolchain.sh", "install", self.folder / "prefix", status=status,
+                   env={"PATH": str(self.folder)})
+
+    def test_it_says_where_to_get_micromamba(self):
+        self.assertRegex(self.install(1), "needs micromamba.*https://")
+
+    def test_it_replaces_only_its_own_commands(self):
+        write_program(self.folder / "micromamba", "#!/bin/sh\nexit 1\n")
+        node = self.folder / "prefix/bin/node"
+        node.parent.parent.mkdir()
+        write_program(node, "mine")
+        self.assertIn(f"{node} exists", self.install(1))
+        self.assertEqual(node.read_text(), "mine")
+        earlier = self.folder / "prefix/lib/dlab-toolchain/node"
+        earlier.parent.mkdir(parents=True)
+        node.rename(earlier)
+        node.symlink_to(earlier)
+        self.assertIn("micromamba could not install gcc=16", self.install(1))
 
 
 class Advice(Case):

@@ -97,6 +97,14 @@ def only_a_shared_run_is_reachable_from_elsewhere(folder):
         need(Client(8400).post("/echo", echo=1).status == 403)
 
 
+def an_image_with_its_own_user_joins_the_hub(folder):
+    image = docker("build", "-q", "-", said=f"FROM {IMAGE}\nUSER learner\n").stdout.split()[-1]
+    try:
+        run(folder, "--image", image, "lab", said='grep started "/run/dlab/terminals/$DLAB_CONTAINER_NAME"\n')
+    finally:
+        docker("rmi", image)
+
+
 def the_advice_works(folder):
     advice = run(folder, "lab", "--", "doctor")
     need(re.search(r"reset .*--sandbox", advice) and "--docker" in advice and "apt-get" not in advice, advice)
@@ -114,7 +122,8 @@ def the_advice_works(folder):
 
 
 CHECKS = (the_second_terminal_outlasts_the_first, terminals_that_start_together_share_a_network,
-          two_folders_have_their_own_ports, only_a_shared_run_is_reachable_from_elsewhere, the_advice_works)
+          two_folders_have_their_own_ports, only_a_shared_run_is_reachable_from_elsewhere,
+          an_image_with_its_own_user_joins_the_hub, the_advice_works)
 
 if __name__ == "__main__":
     named = [(check.__name__.replace("_", " "), check) for check in CHECKS]
