@@ -17,6 +17,12 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none}
+      - name: Install GCC 16
+        run: |
+          docker/install-toolchain "$RUNNER_TEMP/toolchain" c
+          echo "$RUNNER_TEMP/toolchain/bin" >> "$GITHUB_PATH"
       - run: make deps-try && make -j"$(nproc)"
       - name: Link the installation page to this repository
         run: |

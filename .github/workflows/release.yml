@@ -99,7 +99,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - name: Build them on Debian 11
+      - name: Build them with GCC 16 on Debian 11
         run: make archive && make archive SOLUTIONS=no
       - name: Try them on this runner
         run: |

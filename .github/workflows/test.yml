@@ -55,8 +55,14 @@ jobs:
       options: --init
     steps:
       - name: Install Git, make and Go
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make golang-go
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends binutils ca-certificates git make golang-go
       - uses: actions/checkout@v7
         with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
+      - name: Install GCC 16
+        run: docker/install-toolchain /usr/local c
       - run: make deps-test && make -j"$(nproc)"
       - run: python3 tests/arm64/first_steps.py
