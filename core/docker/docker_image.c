@@ -65,9 +65,14 @@ static enum image_state own_image_state(struct docker *d, const struct runtime_i
 	return runtime ? inspect_image(d, runtime->name, NULL, e) : agent_image_state(d, e);
 }
 
-static void print_build_request(struct buf *path, const struct runtime_image *runtime)
+static const char *other_base(void)
 {
 	const char *base = getenv("DLAB_BASE_IMAGE");
+	return base && *base ? base : nullptr;
+}
+
+static void print_build_request(struct buf *path, const struct runtime_image *runtime, const char *toolchain)
+{
 	buf_printf(path, "/build?forcerm=1&t=%s%s", image_name(runtime), runtime ? "&dockerfile=" RUNTIME_DOCKERFILE : "");
 	json_t *named = docker_proxy_arguments();
 	char user[16];
@@ -77,8 +82,10 @@ static void print_build_request(struct buf *path, const struct runtime_image *ru
 		json_object_set_new(named, "PACKAGE", json_string(runtime->package));
 		json_object_set_new(named, "USER_ID", json_string(user));
 	}
-	if (base && *base)
-		json_object_set_new(named, "BASE", json_string(base));
+	if (toolchain)
+		json_object_set_new(named, "TOOLCHAIN", json_string(toolchain));
+	if (other_base())
+		json_object_set_new(named, "BASE", json_string(other_base()));
 	struct buf args = BUF_EMPTY;
 	if (json_object_size(named))
 		json_print(&args, named);
@@ -108,25 +115,39 @@ static int check_build_log(const char *log, struct err *e)
 	return rc;
 }
 
-static int build_image(struct docker *d, const struct runtime_image *runtime, const char *context_path, struct err *e)
+static int request_build(struct docker *d, const struct runtime_image *runtime, const char *toolchain,
+	const char *context_path, struct err *e)
 {
 	struct buf context = BUF_EMPTY;
 	struct buf request = BUF_EMPTY;
-	struct docker_call call = { 0 };
-	struct err cause;
-	fprintf(stderr, "dlab: building the Docker image %s (once; may take a few minutes)\n", image_name(runtime));
-	status_line_activity("building the image");
-	int rc = file_read(context_path, CONTEXT_MAX_BYTES, &context, &cause);
+	struct docker_call call = {};
+	int rc = file_read(context_path, CONTEXT_MAX_BYTES, &context, e);
 	if (rc == 0) {
-		print_build_request(&request, runtime);
+		print_build_request(&request, runtime, toolchain);
 		docker_send_tar(d, &call, buf_as_slice(&context), buf_cstr(&request));
-		rc = docker_finish(d, &call, 1, &cause);
+		rc = docker_finish(d, &call, 1, e);
 	}
 	if (rc == 0)
-		rc = check_build_log(buf_cstr(&call.reply), &cause);
+		rc = check_build_log(buf_cstr(&call.reply), e);
 	docker_call_done(&call);
 	buf_done(&request);
 	buf_done(&context);
+	return rc;
+}
+
+static int build_image(struct docker *d, const struct runtime_image *runtime, const char *context_path, struct err *e)
+{
+	struct err cause;
+	fprintf(stderr, "dlab: building the Docker image %s (once; may take a few minutes)\n", image_name(runtime));
+	status_line_activity("building the image");
+	/* Another base is for machines without downloads, and may have tools of its own. */
+	const char *toolchain = runtime && !other_base() ? runtime->toolchain : nullptr;
+	int rc = request_build(d, runtime, toolchain, context_path, &cause);
+	if (rc != 0 && toolchain) {
+		fprintf(stderr, "dlab: cannot install the current `%s` (%.300s), so the image gets Debian's older one. "
+			"To try again later, run `docker rmi %s`\n", runtime->program, cause.text, runtime->name);
+		rc = request_build(d, runtime, nullptr, context_path, &cause);
+	}
 	if (rc != 0 && runtime)
 		return err_set(e, "cannot build the Docker image %s: %.500s. The build installs the Debian package %s. "
 			"Without internet access, use --image with a local image that has `%s`",

@@ -1,7 +1,8 @@
 /* docker_image.h - checks the images of a run, and builds dlab's own when they are missing or out of date.
  *
- * The build context is agent-image.tar (docker/agent.mk): two Dockerfiles and the statically linked agent. The agent
- * image has a checksum of the agent's sources as a label, so dlab never talks to an agent from a different build. */
+ * The build context is agent-image.tar (docker/agent.mk): two Dockerfiles, install-toolchain and the statically linked
+ * agent. The agent image has a checksum of the agent's sources as a label, so dlab never talks to an agent from a
+ * different build. */
 #ifndef DLAB_DOCKER_IMAGE_H
 #define DLAB_DOCKER_IMAGE_H
 
@@ -16,6 +17,7 @@ struct runtime_image {
 	const char *program; /* what the image must have on its PATH; or "" */
 	const char *package; /* the Debian packages to install otherwise */
 	unsigned uid;        /* a user who must be in /etc/passwd */
+	const char *toolchain; /* a language of docker/install-toolchain, to use instead of the packages; or NULL */
 };
 
 /* Static. NULL if the command, or its script's #! line, starts neither runtime. cwd is where the command starts. */
@@ -38,7 +40,7 @@ enum image_state agent_image_state(struct docker *d, struct err *e);
 /* Checks that node_image exists (NULL: nodes run in the agent image), then builds the agent image if necessary.
  * A build prints a notice to stderr and can take minutes. */
 [[nodiscard]] int docker_prepare_images(struct docker *d, const char *node_image, struct err *e);
-/* Builds the image if it is missing. */
+/* Builds the image if it is missing. If its toolchain cannot be downloaded, it says so and uses Debian's packages. */
 [[nodiscard]] int docker_prepare_runtime_image(struct docker *d, const struct runtime_image *runtime, struct err *e);
 
 /* --- server_image.c: a user's image of a socket server, which runs as its Dockerfile says: as its own user, in its own

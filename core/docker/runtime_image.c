@@ -9,14 +9,16 @@
 /* A class file starts with a magic number, a minor and a major version (JVM Specification, section 4.1). */
 enum { IMAGE_JAVA_RELEASE = 17, MAJOR_MINUS_RELEASE = 44, CLASS_HEADER_BYTES = 8, SHEBANG_MAX_BYTES = 256 };
 
-static const struct runtime_image java = { "dlab-java:" DLAB_VERSION, "java", "default-jdk-headless", 0 };
-static const struct runtime_image node = { "dlab-node:" DLAB_VERSION, "node", "nodejs", 0 };
+static const struct runtime_image java = { "dlab-java:" DLAB_VERSION, "java", "default-jdk-headless", 0, nullptr };
+static const struct runtime_image node = { "dlab-node:" DLAB_VERSION, "node", "nodejs", 0, "javascript" };
 
 /* Compiled nodes run in the agent image, which has the same libraries. Debian's plain rustc is too old for the lock
  * files that a current Cargo writes. */
-static const struct runtime_image c = { "dlab-c:" DLAB_VERSION, "cc", "g++ make python3", 0 };
-static const struct runtime_image go = { "dlab-go:" DLAB_VERSION, "go", "golang-go make", 0 };
-static const struct runtime_image rust = { "dlab-rust:" DLAB_VERSION, "cargo", "cargo-web gcc libc6-dev make", 0 };
+static const struct runtime_image c = { "dlab-c:" DLAB_VERSION, "cc", "g++ make python3", 0, "c++" };
+static const struct runtime_image go = { "dlab-go:" DLAB_VERSION, "go", "golang-go make", 0, nullptr };
+static const struct runtime_image rust = {
+	"dlab-rust:" DLAB_VERSION, "cargo", "cargo-web gcc libc6-dev make", 0, nullptr
+};
 
 static const struct { const struct runtime_image *image; const char *words[9]; } toolchains[] = {
 	{ &c, { "cc", "gcc", "c++", "g++", "make", ".c", ".cc", ".cpp" } },

@@ -8,11 +8,17 @@ ifeq ($(BUILD),$(ARCHIVE_BUILD))
 LDFLAGS_ALL += -Wl,--disable-new-dtags,-rpath,'$$ORIGIN/../lib/dlab'
 endif
 
+# runtime.Dockerfile runs the same installer as this folder's Dockerfile.
+$(BUILD)/docker/agent-image.tar: $(BUILD)/docker/install-toolchain
+$(BUILD)/docker/install-toolchain: docker/install-toolchain
+	$(call say,GEN,$@)install -D $< $@
+
 .PHONY: archive archive-in-container
 archive: ## build build/dlab-VERSION-linux-MACHINE.tar.gz, which runs wherever it is unpacked; needs Docker (SOLUTIONS=no)
 	@command -v docker >/dev/null || { echo 'make archive needs Docker, to build on Debian 11.' >&2; exit 1; }
-	docker build -q $(DOCKER_BUILD_OPTIONS) --build-arg BASE=$(ARCHIVE_BASE) -t $(ARCHIVE_BUILDER) \
-		-f docker/archive/Dockerfile tests/tools
+	tar -c docker/archive/Dockerfile docker/install-toolchain tests/tools/install.sh | \
+		docker build -q $(DOCKER_BUILD_OPTIONS) --build-arg BASE=$(ARCHIVE_BASE) -t $(ARCHIVE_BUILDER) \
+		-f docker/archive/Dockerfile -
 	docker run --rm --init --network none --security-opt label=disable -v "$$PWD:/dlab" \
 		-e SOURCE_DATE_EPOCH="$${SOURCE_DATE_EPOCH:-$$(git log -1 --format=%ct 2>/dev/null)}" \
 		$(ARCHIVE_BUILDER) make archive-in-container JOBS=$(JOBS) SOLUTIONS=$(SOLUTIONS)

@@ -23,7 +23,7 @@ libraries() {
 
 # With a merged /usr, dpkg may know a file under either of two paths.
 package_of() {
-	dpkg-query --search "*/$(cc -dumpmachine)/$(basename "$(realpath -e "$1")")" | sed -n '1s/:.*//p'
+	dpkg-query --search "*/$(uname -m)-linux-gnu/$(basename "$(realpath -e "$1")")" | sed -n '1s/:.*//p'
 }
 
 add_licence() {

@@ -4,10 +4,27 @@
 # The layers go from what changes rarely to what changes often. Images with and without the solutions share the
 # languages and the compiled program.
 ARG BASE=debian:bookworm-slim
+ARG INSTALLER=mambaorg/micromamba:2
+ARG LANGUAGES="python c go javascript java rust"
+
+# Debian's GCC and Node.js are too old. Two stages install current ones, for the learner and for building dlab.
+FROM ${INSTALLER} AS installer
+USER root
+RUN ["sh", "-c", "rm -rf /usr/local/*"]
+COPY docker/install-toolchain /
+
+FROM installer AS toolchains
+ARG LANGUAGES
+RUN ["sh", "-c", "sh /install-toolchain /usr/local ${LANGUAGES}"]
+
+FROM installer AS compiler
+ARG DEB
+RUN ["sh", "-c", "test -n \"${DEB}\" || sh /install-toolchain /usr/local c"]
 
 FROM ${BASE} AS languages
-ARG LANGUAGES="python c go javascript java rust"
+ARG LANGUAGES
 ARG MORE
+COPY --from=toolchains /usr/local /usr/local
 COPY docker/lab/install-languages /tmp/
 RUN MORE="${MORE}" sh /tmp/install-languages ${LANGUAGES} && rm /tmp/install-languages && \
 	useradd --create-home --shell /bin/bash learner && install -d -o learner -g learner /lab
@@ -23,6 +40,7 @@ RUN mkdir /sources && find . -type f -regextype egrep ! -path './docker/lab/*' \
 FROM ${BASE} AS package
 ARG DEB
 WORKDIR /dlab
+COPY --from=compiler /usr/local /usr/local
 COPY tests/tools/install.sh tests/tools/
 RUN [ -n "${DEB}" ] || { apt-get update -qq && \
 	apt-get install -y -qq --no-install-recommends make python3 >/dev/null && tests/tools/install.sh deb; }
@@ -42,7 +60,6 @@ RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends /tmp/dl
 COPY docker/lab/enter docker/lab/hub /usr/local/bin/
 COPY docker/lab/nanorc /etc/nanorc
 ENV LANG=C.UTF-8 TERM=xterm-256color DLAB_CONTAINER=image
-LABEL org.dlab.hub=1
 WORKDIR /lab
 # With --pid host, tini is not process 1, and -s lets it reap orphans all the same.
 ENTRYPOINT ["tini", "-s", "--", "enter"]

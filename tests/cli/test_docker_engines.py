@@ -5,6 +5,7 @@ import json
 import os
 import socketserver
 import threading
+import urllib.parse
 
 from harness import BUILD, Case, main
 
@@ -30,12 +31,18 @@ class MockEngine(socketserver.UnixStreamServer):
     def __init__(self, path):
         super().__init__(path, Handler)
         self.requests, self.network_errors, self.info = [], [], {}
+        self.builds, self.failing_builds = [], 0
 
     def reply_to(self, path):
         if path.endswith("/networks/create") and self.network_errors:
             return 500, {"message": self.network_errors.pop()}
         if path.endswith("/start"):
             return 500, {"message": "the mock starts nothing"}
+        if "/build?" in path:
+            self.builds.append(json.loads(urllib.parse.parse_qs(path)["buildargs"][0]))
+            return 200, {"error": "no such host"} if len(self.builds) <= self.failing_builds else {}
+        if "/images/dlab-node" in path and len(self.builds) <= self.failing_builds:
+            return 404, {"message": "no such image"}
         if "/images/" in path:
             return 200, {"Config": {"Labels": {"org.dlab.agent": (BUILD / "agent_id.h").read_text().split('"')[1]}}}
         return 200, self.info if path.endswith("/info") else {}
@@ -90,6 +97,25 @@ class Engines(Case):
         [node] = self.engine.bodies("-n1")
         self.assertEqual((node["User"], node["HostConfig"]["CapDrop"]), ("0:0", ["ALL"]))
         self.assertNotIn("CpuShares", self.engine.bodies("-n1-agent")[0]["HostConfig"])
+
+    def start_javascript(self):
+        """Returns the output, and the toolchain of each build."""
+        output = self.dlab("test", "echo", "-t", "one", "--fabric", "docker", "--", "node", "-e", "0", status=None)
+        self.assertIn("the mock starts nothing", output.unwrapped)
+        return output.unwrapped, [build.get("TOOLCHAIN") for build in self.engine.builds]
+
+    def test_an_image_gets_the_current_toolchain(self):
+        self.assertEqual(self.start_javascript()[1], ["javascript"])
+
+    def test_an_image_gets_debians_tools_if_the_download_fails(self):
+        self.engine.failing_builds = 1
+        output, toolchains = self.start_javascript()
+        self.assertEqual(toolchains, ["javascript", None])
+        self.assertRegex(output, "no such host.*Debian's older.*docker rmi dlab-node")
+
+    def test_another_base_downloads_no_toolchain(self):
+        self.env["DLAB_BASE_IMAGE"] = "mine"
+        self.assertEqual(self.start_javascript()[1], [None])
 
     def test_doctor_reports_missing_cgroups(self):
         self.engine.info = ROOTLESS

@@ -117,6 +117,23 @@ def the_tools_of_each_language(folder: pathlib.Path) -> None:
     need("Hello, world!" in run(folder, ".", said=script))
 
 
+def has_current_toolchain(image: str, language: str) -> None:
+    """A C++ node runs in the agent image, so it must not need the compiler's libraries."""
+    script = {"javascript": "node -e 'process.exit(+!process.version.startsWith(`v26.`))'",
+              "c": "echo 'static_assert(__GNUC__ == 16); int main() {}' >a.c && cc -fsanitize=address a.c && ./a.out",
+              "c++": "printf '#include <print>\\nint main() { std::println(\"{}\", 1); }' >a.cc && "
+                     "/usr/bin/c++ -std=c++23 a.cc && rm -r /usr/local/lib/dlab-toolchain && ./a.out"}[language]
+    done = docker("run", "--rm", "--network", "none", "-w", "/tmp", "--entrypoint", "sh", image, "-c", script,
+                  limit=RUN_LIMIT_S)
+    need(done.returncode == 0, image, language, done.stdout[-3000:])
+
+
+@check
+def the_toolchains_are_current(_: pathlib.Path) -> None:
+    has_current_toolchain(IMAGE, "c")
+    has_current_toolchain(IMAGE, "javascript")
+
+
 @check
 def the_editor_indents_like_the_starters(folder: pathlib.Path) -> None:
     """Enter keeps the indentation, and Tab adds a level."""
@@ -138,8 +155,13 @@ def the_editor_indents_like_the_starters(folder: pathlib.Path) -> None:
 @check
 def the_javascript_sdk_on_debians_node(_: pathlib.Path) -> None:
     """It is the oldest version that the SDK supports, and the host may have a newer one."""
+    made = docker("build", "-q", "--network", "host", "-", limit=RUN_LIMIT_S, said=f"FROM {IMAGE}\n"
+                  "RUN rm /usr/local/bin/node* && apt-get update && apt-get install -y nodejs\n")
+    need(made.returncode == 0, made.stdout[-3000:])
+    image = made.stdout.split()[-1]
     done = docker("run", "--rm", "--init", "--network", "none", *BOXES, "-v", f"{ROOT}:/src:ro", "--entrypoint",
-                  "python3", IMAGE, "/src/tests/sdk/test_javascript.py", limit=RUN_LIMIT_S)
+                  "python3", image, "/src/tests/sdk/test_javascript.py", limit=RUN_LIMIT_S)
+    docker("rmi", image)
     need(done.returncode == 0, done.stdout[-3000:])
 
 
@@ -182,6 +204,19 @@ def the_engine_grades_a_submission(folder: pathlib.Path) -> None:
     solve(folder / "lab/class/ada", "python")
     seen = run(folder, "--docker", "lab", "--", "grade", "class", "--labs", "echo", "--seeds", "1", "--box", "docker")
     need(re.search(r"ada +100 of 100", seen), seen)
+
+
+@check
+def the_engine_grades_with_current_toolchains(folder: pathlib.Path) -> None:
+    for language in "c", "javascript":
+        run(folder, "--lang", language, f"lab/class/{language}")
+        solve(folder / "lab/class" / language, language)
+    docker("rmi", "--no-prune", f"dlab-c:{VERSION}", f"dlab-node:{VERSION}")
+    seen = run(folder, "--docker", "lab", "--", "grade", "class", "--labs", "echo", "--seeds", "1", "--storms", "1",
+               "--box", "docker")
+    need(re.search(r"\bc +100 of 100", seen) and re.search(r"javascript +100 of 100", seen), seen)
+    for image, language in ("c", "c"), ("c", "c++"), ("node", "javascript"):
+        has_current_toolchain(f"dlab-{image}:{VERSION}", language)
 
 
 @check

@@ -15,6 +15,15 @@ from harness import ROOT, SOAK, tally
 VERSION = re.search(r"^VERSION := (\S+)", (ROOT / "Makefile").read_text(), re.M).group(1)
 AGENT_IMAGE = f"dlab-agent:{VERSION}"
 BASE = "debian:bookworm-slim"
+INSTALLER = "mambaorg/micromamba:2"
+# Like the makers' image, it has its own user, and runs its steps with a shell in /usr/local.
+INSTALLER_DOCKERFILE = f"""FROM {BASE}
+COPY micromamba /usr/bin/
+COPY ca-certificates.crt /etc/ssl/certs/
+RUN ln -s /bin/sh /usr/local/bin/shell
+USER nobody
+SHELL ["/usr/local/bin/shell", "-c"]
+"""
 START_LIMIT_S, PULL_LIMIT_S, BUILD_LIMIT_S = 60, 60, 600
 
 
@@ -162,6 +171,21 @@ class Engine:
             pathlib.Path(folder, "etc/dpkg/dpkg.cfg.d/no-fsync").write_text("force-unsafe-io\n")
             made = call("sh", "-c", f"tar -C {folder} -c . | docker import - {image}", limit=BUILD_LIMIT_S)
             return None if made.returncode == 0 else f"{image} cannot be imported: {made.stdout[-300:]}"
+
+    @classmethod
+    def need_installer(cls):
+        """The image in which Dockerfiles run docker/install-toolchain. This machine's micromamba will do."""
+        if cls.missing_image(INSTALLER) is None:
+            return None
+        if not shutil.which("micromamba"):
+            pulled = docker("pull", "-q", INSTALLER, limit=PULL_LIMIT_S).returncode == 0
+            return None if pulled else f"the image {INSTALLER} cannot be pulled, and micromamba is not installed"
+        with tempfile.TemporaryDirectory(prefix="dlab-installer-") as folder:
+            shutil.copy(shutil.which("micromamba"), folder)
+            shutil.copy("/etc/ssl/certs/ca-certificates.crt", folder)
+            pathlib.Path(folder, "Dockerfile").write_text(INSTALLER_DOCKERFILE)
+            made = docker("build", "-q", "-t", INSTALLER, folder, limit=BUILD_LIMIT_S)
+        return None if made.returncode == 0 else f"{INSTALLER} cannot be built: {made.stdout[-300:]}"
 
     @staticmethod
     def need_containers():

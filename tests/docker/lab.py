@@ -206,13 +206,15 @@ def build_image(all_languages=False):
     """From the package that the tree makes here, where this is the Debian of the image; None, or what went wrong.
     The checks that run by default need only Python."""
     languages = () if all_languages else ("--build-arg", "LANGUAGES=python")
+    if missing := Engine.need_installer():
+        return missing
     made = call("make", "-s", "-C", ROOT, "deb", "OPTIMIZE=no", limit=BUILD_LIMIT_S)
     if made.returncode != 0:
         return made.stdout
     with tempfile.TemporaryDirectory(prefix="dlab-lab-") as context:
         shutil.copy(next(BUILD.glob(f"dlab_{VERSION}_*.deb")), f"{context}/dlab.deb")
         for name in ("tests/tools/install.sh", "docker/lab/Dockerfile", "docker/lab/enter", "docker/lab/install-languages",
-                     "docker/lab/hub", "docker/lab/nanorc"):
+                     "docker/lab/hub", "docker/lab/nanorc", "docker/install-toolchain"):
             pathlib.Path(context, name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, f"{context}/{name}")
         made = docker("build", "-q", "--network", "host", "-t", IMAGE, "--build-arg", "DEB=dlab.deb", "-f", f"{context}/docker/lab/Dockerfile",
@@ -246,7 +248,7 @@ def run_with_image(chosen, run, all_languages):
     """Builds the image, calls run(chosen), and exits."""
     engine = Engine()
     try:
-        missing = engine.missing or (os.geteuid() != 0 and "only root can become another user")
+        missing = engine.missing or (os.geteuid() != 0 and "only root can become another user") or engine.need_installer()
         fault = None if missing else build_image(all_languages)
         missing = missing or (fault and why_not())
         if missing:

@@ -53,7 +53,7 @@ def setUpModule():
     global engine
     engine = Engine()
     unittest.addModuleCleanup(engine.stop)
-    missing = engine.missing or engine.need_base("bullseye", "python3")
+    missing = engine.missing or engine.need_base("bullseye", "python3") or engine.need_installer()
     if missing:
         raise unittest.SkipTest(missing)
     run("make", "-s", "-C", ROOT, "archive", "DOCKER_BUILD_OPTIONS=--network host", env={"MAKEFLAGS": ""})
@@ -68,6 +68,14 @@ class Contents(unittest.TestCase):
         for name in ("libcurl", "libmd4c", "libsqlite", "libjansson", "libncurses", "libarchive", "libyaml", "libssl",
                      "libmicrohttpd", "libqrencode", "libc6", "ca-certificates", "common-licenses/LGPL-2.1"):
             self.assertIn(name, licences)
+
+    def test_gcc_16_compiled_it_for_glibc_2_31(self):
+        with tempfile.TemporaryDirectory() as folder:
+            run("tar", "-xzf", ARCHIVE, "--strip-components=1", cwd=folder)
+            comment = run("readelf", "--string-dump=.comment", "bin/dlab", cwd=folder)
+            needs = run("readelf", "--version-info", "bin/dlab", *Path(folder).glob("lib/dlab/*.so*"), cwd=folder)
+        self.assertEqual(set(re.findall(r"GCC: \(.*\) (\d+)\.", comment)), {"16"}, comment)
+        self.assertLessEqual(max(map(int, re.findall(r"GLIBC_2\.(\d+)", needs))), 31)
 
 
 class OnDebian:
