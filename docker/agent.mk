@@ -1,8 +1,8 @@
 # --- the agent of the docker fabric: one static program, so that it runs in any image ---
-AGENT_PARTS = base/arena base/base base/files base/folder_tree base/pass docker/byzantine_rules docker/shaping \
-	fabric/link fabric/node_clock fabric/traitor process/child process/hoard process/listening_ports \
-	process/proc_tree trace/event trace/event_types trace/fault trace/lanes trace/proto vtime/local_clock \
-	vtime/time_units
+AGENT_PARTS = base/arena base/array base/base base/files base/folder_tree base/hash_table base/pass \
+	docker/byzantine_rules docker/shaping fabric/link fabric/node_clock fabric/traitor process/child process/hoard \
+	process/listening_ports process/proc_tree trace/event trace/event_types trace/fault trace/lanes trace/proto \
+	vtime/local_clock vtime/time_units
 AGENT_FILES := $(sort $(wildcard docker/*.[ch] $(AGENT_PARTS:%=core/%.[ch])))
 AGENT_OBJ = $(patsubst %.c,$(BUILD)/%.o,$(filter %.c,$(AGENT_FILES)))
 -include $(AGENT_OBJ:.o=.d)

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
+#include "array.h"
+
 /* A page that is touched for the first time costs more than all else that is done for an event:
  * up to 17 us on a virtual machine, where the host takes the fault too.
  * So a run that has grown asks for large pages, one for 512 small ones. */
@@ -82,8 +84,7 @@ void *arena_room(struct arena *a, void *list, size_t n, size_t *cap, size_t size
 {
 	if (n < *cap)
 		return list;
-	*cap = *cap ? 2 * *cap : 16;
-	void *more = arena_alloc(a, *cap * size);
+	void *more = arena_alloc(a, array_enlarge(n, cap, size));
 	if (n)
 		memcpy(more, list, n * size);
 	return more;

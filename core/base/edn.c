@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "json.h"
 #include "text.h"
 
@@ -278,7 +279,7 @@ static int collection(struct edn_reader *x, enum edn_kind kind, char close, int6
 		return -1;
 	int64_t *items = n ? x->table->stack + x->table->stack_n : NULL;
 	if (n && kind != EDN_LIST)
-		qsort(items, n / width, width * sizeof *items, edn_compare);
+		qsort(items, n / width, width * sizeof *items, compare_int64);
 	*value = edn_intern(x->table, kind, (struct slice){ (const char *)items, n * sizeof *items });
 	return 0;
 }

@@ -7,6 +7,7 @@
 #define DLAB_EDN_H
 
 #include "arena.h"
+#include "hash_table.h"
 
 #define EDN_NIL INT64_MIN
 enum { EDN_DEPTH_MAX = 100 };
@@ -19,8 +20,7 @@ struct edn_table {
 	struct arena *arena;
 	struct edn_entry *entry;
 	size_t n, cap;
-	uint32_t *slot; /* open addressing: 1 + the entry's index */
-	size_t slots;
+	struct hash_table of_kind[EDN_MAP + 1]; /* from an entry's bytes to its value */
 	int64_t *stack; /* items of the collections being read */
 	size_t stack_n, stack_cap;
 };
@@ -44,8 +44,6 @@ int64_t edn_intern(struct edn_table *, enum edn_kind, struct slice bytes);
 void edn_print(struct buf *, const struct edn_table *, int64_t value);
 /* Appends the whole value as JSON. A set becomes an array, and a map's key or a number such as ##Inf a string. */
 void edn_print_json(struct buf *, const struct edn_table *, int64_t value);
-/* A qsort comparator for values, or for records that start with one. */
-int edn_compare(const void *, const void *);
 
 struct edn_reader {
 	struct edn_table *table;

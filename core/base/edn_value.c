@@ -4,13 +4,13 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "array.h"
+
 constexpr int64_t INTERNED = INT64_C(1) << 60; /* the first entry's value; above every 18-digit integer */
 enum { ITEMS_SHOWN = 20 };
 
 struct edn_entry {
-	const void *bytes;
-	size_t n;
-	uint32_t hash;
+	struct slice bytes;
 	enum edn_kind kind;
 };
 
@@ -26,8 +26,8 @@ struct edn_items edn_items(const struct edn_table *t, int64_t value)
 	static const int64_t none[1];
 	if (edn_kind(t, value) < EDN_LIST)
 		return (struct edn_items){ none, 0 };
-	const struct edn_entry *e = &t->entry[value - INTERNED];
-	return (struct edn_items){ e->bytes, e->n / sizeof(int64_t) };
+	struct slice bytes = t->entry[value - INTERNED].bytes;
+	return (struct edn_items){ (const void *)bytes.s, bytes.n / sizeof(int64_t) };
 }
 
 struct slice edn_text(const struct edn_table *t, int64_t value)
@@ -35,7 +35,7 @@ struct slice edn_text(const struct edn_table *t, int64_t value)
 	enum edn_kind kind = edn_kind(t, value);
 	if (kind != EDN_STRING && kind != EDN_LITERAL)
 		return SLICE("");
-	return (struct slice){ t->entry[value - INTERNED].bytes, t->entry[value - INTERNED].n };
+	return t->entry[value - INTERNED].bytes;
 }
 
 bool edn_int64(const struct edn_table *t, int64_t value, int64_t *integer)
@@ -49,41 +49,16 @@ bool edn_int64(const struct edn_table *t, int64_t value, int64_t *integer)
 	return !*end && errno == 0;
 }
 
-static uint32_t *find_slot(const struct edn_table *t, const struct edn_entry *wanted)
-{
-	for (size_t i = wanted->hash;; i++) {
-		uint32_t *slot = &t->slot[i & (t->slots - 1)];
-		const struct edn_entry *e = *slot ? &t->entry[*slot - 1] : NULL;
-		if (!e || (e->hash == wanted->hash && e->kind == wanted->kind && e->n == wanted->n &&
-			memcmp(e->bytes, wanted->bytes, e->n) == 0))
-			return slot;
-	}
-}
-
 int64_t edn_intern(struct edn_table *t, enum edn_kind kind, struct slice bytes)
 {
-	if (t->n >= t->slots / 2) {
-		t->slots = t->slots ? t->slots * 4 : 256;
-		t->slot = arena_zero(t->arena, t->slots * sizeof *t->slot);
-		for (uint32_t i = 0; i < t->n; i++)
-			*find_slot(t, &t->entry[i]) = i + 1;
+	struct hash_table *known = &t->of_kind[kind];
+	known->arena = t->arena;
+	union hash_value *value = hash_table_value(known, bytes);
+	if (!value->number) {
+		value->number = INTERNED + t->n;
+		ARENA_APPEND(t->arena, t->entry, t->n, t->cap, { known->key[known->n - 1], kind });
 	}
-	struct edn_entry e = { .bytes = bytes.n ? bytes.s : "", .n = bytes.n, .kind = kind };
-	e.hash = (uint32_t)hash_bytes(kind, e.bytes, e.n);
-	uint32_t *slot = find_slot(t, &e);
-	if (!*slot) {
-		e.bytes = memcpy(arena_zero(t->arena, e.n + 1), e.bytes, e.n);
-		t->entry = arena_room(t->arena, t->entry, t->n, &t->cap, sizeof e);
-		t->entry[t->n++] = e;
-		*slot = (uint32_t)t->n;
-	}
-	return INTERNED + *slot - 1;
-}
-
-int edn_compare(const void *a, const void *b)
-{
-	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-	return (x > y) - (x < y);
+	return (int64_t)value->number;
 }
 
 static void print_items(struct buf *b, const struct edn_table *t, enum edn_kind kind, struct edn_items items)

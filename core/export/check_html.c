@@ -21,9 +21,7 @@ struct page {
 	const struct ops_file *f;
 	FILE *file;
 	struct buf json;             /* not yet written; it never ends inside a string */
-	struct export_index numbers; /* of the values */
-	int64_t *value;              /* by number; the first is nil */
-	size_t values, cap;
+	struct hash_table values;    /* numbers them; the first is nil */
 };
 
 static void flush(struct page *p, size_t above)
@@ -39,17 +37,7 @@ static void flush(struct page *p, size_t above)
 
 static size_t number_of(struct page *p, int64_t value)
 {
-	uint64_t key = (uint64_t)value - (uint64_t)EDN_NIL;
-	if (key == 0 && p->values)
-		return 0;
-	size_t number = export_index_get(&p->numbers, key, p->values);
-	if (number < p->values)
-		return number;
-	if (key)
-		export_index_put(&p->numbers, key, number);
-	p->value = arena_room(p->f->history.values.arena, p->value, p->values, &p->cap, sizeof *p->value);
-	p->value[p->values++] = value;
-	return number;
+	return hash_table_add(&p->values, HASH_KEY(value));
 }
 
 static void add_numbers(struct page *p, const int64_t *values, size_t n)
@@ -86,9 +74,9 @@ static void add_values(struct page *p)
 {
 	struct buf raw = BUF_EMPTY, shown = BUF_EMPTY;
 	buf_str(&p->json, ",\"values\":[");
-	for (size_t i = 0; i < p->values; i++) {
+	for (size_t i = 0; i < p->values.n; i++) {
 		raw.n = shown.n = 0;
-		edn_print(&raw, &p->f->history.values, p->value[i]);
+		edn_print(&raw, &p->f->history.values, *hash_table_integers(&p->values, i));
 		text_add(&shown, buf_as_slice(&raw), VALUE_COLUMNS, false);
 		buf_str(&p->json, i ? "," : "");
 		buf_json_string(&p->json, buf_as_slice(&shown));
@@ -117,7 +105,7 @@ static void add_level(struct page *p, const struct check_level *level)
 
 static void write_data(const struct check_result *r, FILE *file)
 {
-	struct page p = { .f = r->file, .file = file };
+	struct page p = { .f = r->file, .file = file, .values.arena = r->file->history.values.arena };
 	number_of(&p, EDN_NIL);
 	buf_char(&p.json, '{');
 	check_add_input(&p.json, r);
@@ -132,7 +120,6 @@ static void write_data(const struct check_result *r, FILE *file)
 	buf_char(&p.json, '}');
 	flush(&p, 0);
 	buf_done(&p.json);
-	export_index_done(&p.numbers);
 }
 
 int check_write_html(const struct check_result *r, FILE *file, struct err *e)

@@ -77,7 +77,7 @@ struct slice export_type(struct export *x, const struct event *e)
 
 static struct packet_message *packet_of(const struct export *x, const struct event *e)
 {
-	uint64_t at = export_index_get(&x->packet_of, e->msg, UINT64_MAX);
+	uint64_t at = hash_table_get(&x->packet_of, e->msg, UINT64_MAX);
 	return at == UINT64_MAX ? NULL : (struct packet_message *)(void *)x->packets.s + at;
 }
 
@@ -89,7 +89,7 @@ static int read_packets(struct export *x, struct err *err)
 		return 0;
 	for (const struct event *e; (e = export_next(x, err));) {
 		if (e->kind == EVENT_SEND && e->msg && rows_is_between_nodes(x->lanes, e) && packet_message_read(&m, e->text)) {
-			export_index_put(&x->packet_of, e->msg, x->packets.n / sizeof m);
+			hash_table_put(&x->packet_of, e->msg, x->packets.n / sizeof m);
 			buf_add(&x->packets, &m, sizeof m);
 		} else if (e->kind == EVENT_DROP && (sent = packet_of(x, e))) {
 			sent->is_detail = packet_message_is_hidden(sent, e);
@@ -166,49 +166,6 @@ bool export_takes(struct export *x)
 	bool room = x->shown < x->most;
 	*(room ? &x->shown : &x->left) += 1;
 	return room;
-}
-
-/* --- messages by their numbers --- */
-
-static struct export_slot *index_slot(const struct export_index *x, uint64_t key)
-{
-	size_t at = hash_bytes(0, &key, sizeof key) & (x->cap - 1);
-	while (x->slots[at].key && x->slots[at].key != key)
-		at = (at + 1) & (x->cap - 1);
-	return &x->slots[at];
-}
-
-static void index_grow(struct export_index *x)
-{
-	struct export_index larger = { .n = x->n, .cap = x->cap ? x->cap * 2 : 256 };
-	larger.slots = xcalloc(larger.cap, sizeof *larger.slots);
-	for (size_t i = 0; i < x->cap; i++)
-		if (x->slots[i].key)
-			*index_slot(&larger, x->slots[i].key) = x->slots[i];
-	free(x->slots);
-	*x = larger;
-}
-
-void export_index_put(struct export_index *x, uint64_t key, uint64_t value)
-{
-	assert(key > 0);
-	if (x->n * 2 >= x->cap)
-		index_grow(x);
-	struct export_slot *slot = index_slot(x, key);
-	x->n += slot->key == 0;
-	*slot = (struct export_slot){ key, value };
-}
-
-uint64_t export_index_get(const struct export_index *x, uint64_t key, uint64_t otherwise)
-{
-	const struct export_slot *slot = x->cap && key ? index_slot(x, key) : NULL;
-	return slot && slot->key ? slot->value : otherwise;
-}
-
-void export_index_done(struct export_index *x)
-{
-	free(x->slots);
-	*x = (struct export_index){ 0 };
 }
 
 /* --- saying --- */
@@ -330,7 +287,7 @@ int export_run(const struct export_format *f, const struct export_ask *ask, stru
 {
 	struct export *x = xcalloc(1, sizeof *x);
 	*x = (struct export){ .ask = ask, .run = run, .lanes = store_lanes(run), .file = file, .next = 1,
-		.most = ask->most ? ask->most : f->most };
+		.most = ask->most ? ask->most : f->most, .packet_of.arena = &x->tables };
 	arena_init(&x->texts);
 	e->text[0] = '\0'; /* export_next says by it whether it failed */
 	int rc = find_lanes(x, e) != 0 ? EXPORT_ASKED_WRONGLY : read_packets(x, e);
@@ -340,7 +297,7 @@ int export_run(const struct export_format *f, const struct export_ask *ask, stru
 	*shown = x->shown;
 	*left = x->left;
 	stored_links_done(&x->links);
-	export_index_done(&x->packet_of);
+	arena_done(&x->tables);
 	buf_done(&x->packets);
 	arena_done(&x->texts);
 	buf_done(&x->out);

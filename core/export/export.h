@@ -9,6 +9,7 @@
 
 #include <stdio.h>
 
+#include "base/hash_table.h"
 #include "trace/event.h"
 #include "trace/packet_message.h"
 #include "trace/store/store.h"
@@ -34,15 +35,6 @@ struct export_ask {
 	struct redaction *redaction; /* for a public page (export_player.h); or NULL */
 };
 
-/* A table from a message's number to a number of the format's own. Numbers of messages in a stranger's file may be
- * anything, so this grows with how many there are, not with how large they are. All zero: empty. */
-struct export_index {
-	struct export_slot {
-		uint64_t key, value; /* key 0: free */
-	} *slots; /* owned */
-	size_t n, cap;
-};
-
 struct export {
 	const struct export_ask *ask; /* borrowed */
 	struct store_run *run;        /* borrowed */
@@ -53,12 +45,13 @@ struct export {
 	bool lane[LANES_MAX];         /* whom ask->nodes names */
 	struct slice types[TYPES_MAX]; /* names that were looked up; borrowed from run */
 	struct arena texts;           /* of the page */
+	struct arena tables;          /* for hash tables; it lasts until the export is done */
 	struct event page[EXPORT_PAGE];
 	int page_n, at;
 	uint64_t next;                /* seq after the page */
 	struct stored_links links;    /* owned */
 	struct buf packets;           /* owned; an array of struct packet_message, if the run has packets */
-	struct export_index packet_of; /* a message's number to its place there */
+	struct hash_table packet_of;  /* a message's number to its place there */
 };
 
 struct export_format {
@@ -97,11 +90,6 @@ struct slice export_name(struct export *, const struct event *);
 void export_print_body(struct export *, struct buf *, const struct event *);
 /* Hands `out` to the file when it has grown. What fails is told at the end. */
 void export_flush(struct export *, size_t above);
-
-void export_index_put(struct export_index *, uint64_t key, uint64_t value); /* key > 0 */
-/* `otherwise` when there is none. */
-uint64_t export_index_get(const struct export_index *, uint64_t key, uint64_t otherwise);
-void export_index_done(struct export_index *);
 
 /* What happened, as a sentence without its subject: "sends n2 gossip values=[3]". Text of nodes stands in it as it is.
  * A message has two ends; `receiving` chooses the one of the receiver. */

@@ -75,19 +75,19 @@ static int by_reply(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-static void add_request(struct writer *w, struct export_index *attempts, const struct op *request)
+static void add_request(struct writer *w, struct hash_table *attempts, const struct op *request)
 {
 	const struct edn_form *form = edn_form_of(w->workload, request);
 	if (!form || request->status == OP_SKIPPED || request->client < 0 || request->client >= LANES_MAX)
 		return;
 	uint64_t key = w->workload->has_sessions ? attempt_key(form, request->request) : 0;
-	size_t index = export_index_get(attempts, key, w->n);
+	size_t index = hash_table_get(attempts, key, w->n);
 	if (index < w->n) {
 		add_attempt(&w->op[index], request);
 		return;
 	}
 	if (key)
-		export_index_put(attempts, key, index);
+		hash_table_put(attempts, key, index);
 	w->op[w->n++] = (struct operation){ .form = form, .first = request, .decisive = request };
 	w->clients = request->client < w->clients ? w->clients : request->client + 1;
 }
@@ -95,7 +95,7 @@ static void add_request(struct writer *w, struct export_index *attempts, const s
 static void collect_operations(struct writer *w)
 {
 	struct arena *a = &w->run.arena;
-	struct export_index attempts = { 0 };
+	struct hash_table attempts = { .arena = a };
 	size_t n = history_count(w->run.history);
 	const struct op **requests = arena_alloc(a, (n + 1) * sizeof(struct op *));
 	for (size_t i = 0; i < n; i++)
@@ -104,7 +104,6 @@ static void collect_operations(struct writer *w)
 	w->op = arena_alloc(a, (n + 1) * sizeof *w->op);
 	for (size_t i = 0; i < n; i++)
 		add_request(w, &attempts, requests[i]);
-	export_index_done(&attempts);
 	w->client = arena_zero(a, ((size_t)w->clients + 1) * sizeof *w->client);
 	w->replied = arena_alloc(a, (w->n + 1) * sizeof(struct operation *));
 	for (struct operation *o = w->op; o < w->op + w->n; o++)

@@ -19,7 +19,7 @@ struct reading {
 	bool near_evidence;           /* no window was asked for: what is near the evidence is drawn */
 	uint64_t drawable, reach;     /* events that could be drawn; how many around each piece of evidence are */
 	uint64_t seen, skipped;       /* what could be drawn; and since the last moment */
-	struct export_index sent;     /* message: its arrow */
+	struct hash_table sent;       /* message: its arrow */
 	struct moment now;
 	int span[SPAN_COUNT][LANES_MAX]; /* the open span of a lane, and 1; 0: none. Of the network in [0] */
 };
@@ -205,7 +205,7 @@ static void arrow_add(struct reading *r, struct scene_arrow a)
 /* Where a message ended; its arrow is there when its leaving is in the picture. */
 static void see_end(struct reading *r, const struct event *e, int here)
 {
-	uint64_t at = export_index_get(&r->sent, e->msg, UINT64_MAX);
+	uint64_t at = hash_table_get(&r->sent, e->msg, UINT64_MAX);
 	int fate = e->kind == EVENT_DROP ? FATE_LOST : event_is_duplicate(e) ? FATE_DOUBLED : FATE_DELIVERED;
 	if (at == UINT64_MAX && here == SCENE_OUTSIDE)
 		return;
@@ -228,7 +228,7 @@ static void see_message(struct reading *r, const struct event *e, int here)
 			return;
 		arrow_add(r, (struct scene_arrow){ .from = here, .to = SCENE_OUTSIDE, .src = e->src, .dst = e->dst,
 			.fate = FATE_UNDER_WAY });
-		export_index_put(&r->sent, e->msg, (uint64_t)r->s->arrows_n - 1);
+		hash_table_put(&r->sent, e->msg, (uint64_t)r->s->arrows_n - 1);
 		return;
 	case EVENT_CALL:
 	case EVENT_REPLY:
@@ -411,6 +411,7 @@ int scene_read(struct scene *s, struct export *x, struct err *err)
 	arena_init(&s->arena);
 	r->s = s;
 	r->x = x;
+	r->sent.arena = &x->tables;
 	moment_init_up(&r->now); /* that a node was not there before its first start is not worth a span */
 	if (find_evidence(r, err) == 0)
 		read_events(r, err);
@@ -419,7 +420,6 @@ int scene_read(struct scene *s, struct export *x, struct err *err)
 	choose_columns(s, x->lanes, column_of);
 	use_columns(s, column_of);
 	join_arrows(s);
-	export_index_done(&r->sent);
 	free(r);
 	return err->text[0] ? -1 : 0;
 }

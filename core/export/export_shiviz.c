@@ -21,9 +21,7 @@ struct shiviz {
 	struct export *x;             /* borrowed */
 	uint32_t clock[HOSTS][HOSTS]; /* what a host knows of the others */
 	int hosts;                    /* those that have acted are below this */
-	struct export_index messages; /* to the place in carried */
-	uint32_t **carried;           /* owned: [0] how many entries follow, then the clock when it was sent */
-	size_t carried_n, carried_cap;
+	struct hash_table carried;    /* by message: [0] how many entries follow, then the clock when it was sent */
 };
 
 static const char *host_name(const struct shiviz *s, int host)
@@ -46,15 +44,10 @@ static void carry(struct shiviz *s, uint64_t msg, int host)
 {
 	if (msg == 0)
 		return;
-	if (s->carried_n == s->carried_cap) {
-		s->carried_cap = s->carried_cap ? s->carried_cap * 2 : 256;
-		s->carried = xrealloc(s->carried, s->carried_cap * sizeof *s->carried);
-	}
-	uint32_t n = (uint32_t)s->hosts, *clock = xmalloc((n + 1) * sizeof *clock);
+	uint32_t n = (uint32_t)s->hosts, *clock = arena_alloc(&s->x->tables, (n + 1) * sizeof *clock);
 	clock[0] = n;
 	memcpy(clock + 1, s->clock[host], n * sizeof *clock);
-	export_index_put(&s->messages, msg, s->carried_n);
-	s->carried[s->carried_n++] = clock;
+	hash_table_value(&s->carried, HASH_KEY(msg))->item = clock;
 }
 
 static void merge(struct shiviz *s, int host, const uint32_t *clock, uint32_t n)
@@ -66,9 +59,9 @@ static void merge(struct shiviz *s, int host, const uint32_t *clock, uint32_t n)
 
 static void arrive(struct shiviz *s, uint64_t msg, int host)
 {
-	uint64_t at = export_index_get(&s->messages, msg, UINT64_MAX);
-	if (at != UINT64_MAX)
-		merge(s, host, s->carried[at] + 1, s->carried[at][0]);
+	const uint32_t *clock = hash_table_item(&s->carried, HASH_KEY(msg));
+	if (clock)
+		merge(s, host, clock + 1, clock[0]);
 }
 
 /* --- telling --- */
@@ -150,16 +143,13 @@ static int write_shiviz(struct export *x, struct err *err)
 	struct shiviz *s = xcalloc(1, sizeof *s);
 	const struct event *e;
 	s->x = x;
+	s->carried.arena = &x->tables;
 	buf_str(&x->out, "(?<event>.*)\\n(?<host>\\S+) (?<clock>\\{.*\\})\n\n");
 	while ((e = export_next(x, err)) && e->t_ns <= x->ask->to_ns) {
 		bool told = is_told(x, e);
 		if (x->left == 0) /* what comes after the last event that is told can change no clock */
 			see(s, e, told);
 	}
-	for (size_t i = 0; i < s->carried_n; i++)
-		free(s->carried[i]);
-	free(s->carried);
-	export_index_done(&s->messages);
 	free(s);
 	return err->text[0] ? -1 : 0;
 }

@@ -13,11 +13,11 @@ enum { DEPTH_MAX = 100, TEXT_COLUMNS = 1000 };
 struct reader {
 	struct run_spans *spans;
 	struct export *x;
-	struct export_index inputs;   /* from the seq of a node's input */
-	struct export_index messages; /* from a message's number, to its sender's span */
-	struct export_index replies;  /* from a reply's number, to the client span */
-	struct export_index requests; /* from the seq of a request, to its sender's span */
-	struct export_index timers;   /* from node and name, to the span that set it */
+	struct hash_table inputs;   /* from the seq of a node's input */
+	struct hash_table messages; /* from a message's number, to its sender's span */
+	struct hash_table replies;  /* from a reply's number, to the client span */
+	struct hash_table requests; /* from the seq of a request, to its sender's span */
+	struct hash_table timers;   /* from node and name, to the span that set it */
 };
 
 static struct run_span *span_at(const struct reader *r, size_t i)
@@ -25,9 +25,9 @@ static struct run_span *span_at(const struct reader *r, size_t i)
 	return &r->spans->at[i];
 }
 
-static size_t find(const struct export_index *index, uint64_t key)
+static size_t find(const struct hash_table *index, uint64_t key)
 {
-	return (size_t)export_index_get(index, key, 0);
+	return (size_t)hash_table_get(index, key, 0);
 }
 
 static uint64_t timer_key(const struct event *e)
@@ -82,8 +82,8 @@ static void on_message(struct reader *r, const struct event *e, bool selected)
 		.name = keep(r, "", type.n ? type : SLICE("message")),
 		.body = selected ? keep(r, "", e->text) : SLICE_NONE });
 	if (e->msg)
-		export_index_put(&r->messages, e->msg, i);
-	export_index_put(&r->requests, e->seq, i);
+		hash_table_put(&r->messages, e->msg, i);
+	hash_table_put(&r->requests, e->seq, i);
 }
 
 static void on_reply(struct reader *r, const struct event *e, size_t client)
@@ -91,7 +91,7 @@ static void on_reply(struct reader *r, const struct event *e, size_t client)
 	struct run_span *request = span_at(r, client);
 	request->kind = SPAN_CLIENT;
 	if (e->msg)
-		export_index_put(&r->replies, e->msg, client);
+		hash_table_put(&r->replies, e->msg, client);
 	if (!request->receiver || span_at(r, request->receiver)->answered)
 		return;
 	struct run_span *server = span_at(r, request->receiver);
@@ -115,7 +115,7 @@ static void on_send(struct reader *r, const struct event *e, bool selected)
 static void on_reply_arrival(struct reader *r, const struct event *e, size_t client)
 {
 	struct run_span *request = span_at(r, client);
-	export_index_put(&r->inputs, e->seq, request->parent ? request->parent : client);
+	hash_table_put(&r->inputs, e->seq, request->parent ? request->parent : client);
 	if (request->answered)
 		return;
 	request->answered = true;
@@ -133,7 +133,7 @@ static void on_arrival(struct reader *r, const struct event *e, bool selected)
 	size_t i = add_span(r, (struct run_span){ .parent = sender, .seq = e->seq, .start_ns = e->t_ns,
 		.kind = SPAN_CONSUMER, .lane = e->dst, .peer = e->src, .selected = selected,
 		.name = span_at(r, sender)->name });
-	export_index_put(&r->inputs, e->seq, i);
+	hash_table_put(&r->inputs, e->seq, i);
 	if (span_at(r, sender)->receiver) /* a duplicate */
 		return;
 	span_at(r, sender)->receiver = i;
@@ -168,7 +168,7 @@ static void on_wakeup(struct reader *r, const struct event *e, bool selected)
 	size_t i = add_span(r, (struct run_span){ .parent = continues ? cause : 0, .link = continues ? 0 : cause,
 		.seq = e->seq, .start_ns = e->t_ns, .kind = SPAN_INTERNAL, .lane = e->src, .peer = LANE_NONE,
 		.selected = selected, .name = is_timer ? keep(r, "timer ", e->text) : SLICE("start") });
-	export_index_put(&r->inputs, e->seq, i);
+	hash_table_put(&r->inputs, e->seq, i);
 }
 
 static bool is_output(int kind)
@@ -203,7 +203,7 @@ static void read_event(struct reader *r, const struct event *e)
 	bool selected = is_selected(r->x, e);
 	extend(r, 0, e->t_ns);
 	if (e->kind == EVENT_ARM)
-		export_index_put(&r->timers, timer_key(e), find(&r->inputs, e->cause));
+		hash_table_put(&r->timers, timer_key(e), find(&r->inputs, e->cause));
 	switch (e->kind) {
 	case EVENT_CALL:
 	case EVENT_REPLY:
@@ -223,7 +223,8 @@ static void read_event(struct reader *r, const struct event *e)
 
 int run_spans_read(struct run_spans *spans, struct export *x, struct err *err)
 {
-	struct reader r = { .spans = spans, .x = x };
+	const struct hash_table empty = { .arena = &x->tables };
+	struct reader r = { spans, x, empty, empty, empty, empty, empty };
 	*spans = (struct run_spans){ 0 };
 	arena_init(&spans->texts);
 	add_span(&r, (struct run_span){ .kind = SPAN_INTERNAL, .lane = LANE_NONE, .peer = LANE_NONE, .selected = true,
@@ -233,11 +234,6 @@ int run_spans_read(struct run_spans *spans, struct export *x, struct err *err)
 	for (struct run_span *s = spans->at; s < spans->at + spans->n; s++)
 		if (s->kind == SPAN_CLIENT && !s->answered && !s->error)
 			s->error = "no reply";
-	export_index_done(&r.inputs);
-	export_index_done(&r.messages);
-	export_index_done(&r.replies);
-	export_index_done(&r.requests);
-	export_index_done(&r.timers);
 	return err->text[0] ? -1 : 0;
 }
 

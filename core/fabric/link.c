@@ -3,7 +3,9 @@
 #include <stdlib.h>
 
 #include "base/arena.h"
+#include "base/array.h"
 #include "base/costly_asserts.h"
+#include "base/hash_table.h"
 #include "trace/proto.h"
 #include "move_texts.h"
 
@@ -38,17 +40,15 @@ struct pair {
 
 struct timer {
 	struct slice name; /* in the link's arena; interned for good */
-	uint64_t hash;
 	uint32_t item; /* in the pool; NO_ITEM: not running */
 	uint32_t generation;
 };
 
 /* The timers of a node. Names are never forgotten: what was popped points to them. */
 struct timer_table {
-	struct timer *timer; /* owned */
-	uint32_t count, cap;
-	uint32_t *bucket; /* owned; open addressing: number of a timer + 1, 0 empty */
-	uint32_t buckets; /* a power of two, more than half of it empty */
+	struct hash_table names; /* numbers the timers */
+	struct timer *timer;     /* owned */
+	size_t count, cap;
 	uint32_t running;
 };
 
@@ -523,10 +523,8 @@ void link_free(struct link *k)
 	if (!k)
 		return;
 	assert_heap(k);
-	for (int i = 0; i < k->nodes; i++) {
+	for (int i = 0; i < k->nodes; i++)
 		free(k->timers[i].timer);
-		free(k->timers[i].bucket);
-	}
 	for (int i = 0; i < k->lates; i++)
 		free(k->late[i].item);
 	free(k->late);
@@ -649,54 +647,17 @@ size_t link_pending_messages(const struct link *k)
 
 /* --- timers --- */
 
-static uint32_t *bucket_of(const struct timer_table *t, uint64_t hash, struct slice name)
+static uint32_t timer_add(struct link *k, struct timer_table *t, struct slice name)
 {
-	for (uint32_t i = (uint32_t)hash;; i++) {
-		uint32_t *b = &t->bucket[i & (t->buckets - 1)];
-		if (*b == 0)
-			return b;
-		const struct timer *timer = &t->timer[*b - 1];
-		if (timer->hash == hash && slice_eq(timer->name, name))
-			return b;
-	}
-}
-
-static void table_grow(struct timer_table *t)
-{
-	t->cap = t->cap ? t->cap * 2 : 8;
-	t->timer = xrealloc(t->timer, t->cap * sizeof *t->timer);
-	free(t->bucket);
-	t->buckets = t->cap * 2;
-	t->bucket = xcalloc(t->buckets, sizeof *t->bucket);
-	for (uint32_t i = 0; i < t->count; i++)
-		*bucket_of(t, t->timer[i].hash, t->timer[i].name) = i + 1;
-}
-
-/* The number of the timer with this name, UINT32_MAX when it never was. */
-static uint32_t timer_find(const struct timer_table *t, struct slice name)
-{
-	if (t->count == 0)
-		return UINT32_MAX;
-	return *bucket_of(t, hash_bytes(0, name.s, name.n), name) - 1;
-}
-
-static uint32_t timer_intern(struct link *k, struct timer_table *t, struct slice name)
-{
-	uint32_t i = timer_find(t, name);
-	if (i != UINT32_MAX)
-		return i;
-	if (t->count == t->cap)
-		table_grow(t);
-	struct timer *timer = &t->timer[t->count];
-	*timer = (struct timer){ .name = arena_copy(&k->names, name), .hash = hash_bytes(0, name.s, name.n),
-		.item = NO_ITEM };
-	*bucket_of(t, timer->hash, timer->name) = t->count + 1;
-	return t->count++;
+	t->names.arena = &k->names;
+	uint32_t i = hash_table_add(&t->names, name);
+	HEAP_APPEND(t->timer, t->count, t->cap, { .name = t->names.key[i], .item = NO_ITEM });
+	return i;
 }
 
 static void timer_stop(struct link *k, struct timer_table *t, uint32_t i)
 {
-	if (i == UINT32_MAX || t->timer[i].item == NO_ITEM)
+	if (i == HASH_ABSENT || t->timer[i].item == NO_ITEM)
 		return;
 	heap_remove(k, k->place[t->timer[i].item]);
 	t->timer[i].item = NO_ITEM;
@@ -722,18 +683,19 @@ bool link_timer(struct link *k, int64_t now_ns, int node, struct slice name, int
 	assert(node >= 0 && node < k->nodes);
 	struct timer_table *t = &k->timers[node];
 	if (after_ns < 0) {
-		timer_stop(k, t, timer_find(t, name));
+		timer_stop(k, t, hash_table_find(&t->names, name));
 		return true;
 	}
 	int64_t due_ns = time_after(timers_now(k, now_ns, node), after_ns);
-	uint32_t i = timer_find(t, name);
-	if (i != UINT32_MAX && t->timer[i].item != NO_ITEM) {
+	uint32_t i = hash_table_find(&t->names, name);
+	if (i != HASH_ABSENT && t->timer[i].item != NO_ITEM) {
 		timer_move(k, &t->timer[i], due_ns);
 		return true;
 	}
 	if (t->running >= TIMERS_MAX)
 		return false;
-	i = timer_intern(k, t, name);
+	if (i == HASH_ABSENT)
+		i = timer_add(k, t, name);
 	struct timer *timer = &t->timer[i];
 	timer->item = heap_add(k, &(struct link_item){
 		.due_ns = due_ns,

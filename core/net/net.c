@@ -8,6 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 /* We hold a descriptor for each one of every host: who leaks them must meet its own limit, and not ours. */
 static void make_room(int hosts)
 {
@@ -26,6 +28,7 @@ struct net *net_new(int hosts)
 		return NULL;
 	struct net *net = xcalloc(1, sizeof *net);
 	net->watch = watch;
+	net->by_inode.arena = &net->arena;
 	net->due_ns = INT64_MAX;
 	net->host = xcalloc((size_t)hosts, sizeof *net->host);
 	net->events = hosts * NET_SOCKETS_MAX;
@@ -47,17 +50,16 @@ void net_free(struct net *net)
 {
 	if (!net)
 		return;
-	for (size_t i = 0; i < NET_BUCKETS; i++)
-		for (struct net_socket *s = net->bucket[i], *older; s; s = older) {
-			older = s->older;
-			socket_close(net, s);
-			free(s);
-		}
+	for (size_t i = 0; i < net->sockets; i++) {
+		socket_close(net, net->socket[i]);
+		free(net->socket[i]);
+	}
 	packets_free(net->outbox);
 	close(net->watch);
 	free(net->bound);
 	free(net->event);
 	free(net->host);
+	arena_done(&net->arena);
 	free(net);
 }
 
@@ -68,7 +70,7 @@ static void size_buffer(int fd)
 
 struct net_socket *net_adopt(struct net *net, int host, int fd, uint64_t inode, bool is_stream, bool is_v6)
 {
-	struct net_socket *s = xmalloc(sizeof *s), **bucket = &net->bucket[inode % NET_BUCKETS];
+	struct net_socket *s = xmalloc(sizeof *s);
 	struct epoll_event wanted = { .events = EPOLLIN | EPOLLOUT | EPOLLET, .data.ptr = s };
 	if (net->host[host].open == NET_SOCKETS_MAX || epoll_ctl(net->watch, EPOLL_CTL_ADD, fd, &wanted) != 0) {
 		free(s);
@@ -77,11 +79,13 @@ struct net_socket *net_adopt(struct net *net, int host, int fd, uint64_t inode, 
 		return NULL;
 	}
 	*s = (struct net_socket){ .host = host, .is_stream = is_stream, .is_v6 = is_v6, .fd = fd, .inode = inode,
-		.older = *bucket, .next_open = net->open };
+		.next_open = net->open };
 	net->open = s;
 	size_buffer(fd);
 	net->host[host].open++;
-	return *bucket = s;
+	ARENA_APPEND(&net->arena, net->socket, net->sockets, net->socket_cap, s);
+	hash_table_value(&net->by_inode, HASH_KEY(inode))->item = s;
+	return s;
 }
 
 struct net_socket *net_pair(struct net *net, int host, int *fd)
@@ -102,10 +106,7 @@ struct net_socket *net_pair(struct net *net, int host, int *fd)
 
 struct net_socket *net_find(const struct net *net, uint64_t inode)
 {
-	struct net_socket *s = net->bucket[inode % NET_BUCKETS];
-	while (s && s->inode != inode)
-		s = s->older;
-	return s;
+	return hash_table_item(&net->by_inode, HASH_KEY(inode));
 }
 
 void socket_stir(struct net *net, struct net_socket *s)

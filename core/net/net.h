@@ -81,7 +81,6 @@ struct net_socket {
 	/* --- for core/net alone --- */
 	int fd;                    /* our end; -1: closed */
 	uint64_t inode;            /* of the program's end */
-	struct net_socket *older;  /* in the same bucket */
 	struct net_socket *next_open; /* see sockets_open */
 	struct net_socket *peer, *listener;
 	struct in6_addr bound_ip;  /* local.ip before a connection chose one */

@@ -17,10 +17,9 @@ void net_crash_host(struct net *net, int host, int notified)
 	for (struct net_socket *s = sockets_open(net); s; s = s->next_open)
 		if (s->host == notified && s->peer && s->peer->host == host)
 			socket_abort(net, s, ECONNRESET);
-	for (size_t i = 0; i < NET_BUCKETS; i++) /* closed sockets too: they may be retransmitting, or in TIME_WAIT */
-		for (struct net_socket *s = net->bucket[i]; s; s = s->older)
-			if (s->host == host) {
-				socket_abort(net, s, ECONNRESET);
-				s->lingers_ns = 0;
-			}
+	for (size_t i = 0; i < net->sockets; i++) /* closed sockets too: they may be retransmitting, or in TIME_WAIT */
+		if (net->socket[i]->host == host) {
+			socket_abort(net, net->socket[i], ECONNRESET);
+			net->socket[i]->lingers_ns = 0;
+		}
 }

@@ -12,9 +12,10 @@
 
 #include <sys/epoll.h>
 
+#include "base/hash_table.h"
 #include "net.h"
 
-enum { NET_BUCKETS = 4096, NET_HOST_BITS = 0xff /* of an address on the subnet */ };
+enum { NET_HOST_BITS = 0xff /* of an address on the subnet */ };
 
 struct net_host {
 	int open;     /* sockets */
@@ -28,7 +29,10 @@ struct net {
 	struct net_host *host;                  /* owned, as all in here */
 	struct epoll_event *event;              /* room for one of each socket */
 	int events;
-	struct net_socket *bucket[NET_BUCKETS]; /* all that there ever were, by inode */
+	struct arena arena;
+	struct net_socket **socket;             /* all that there ever were */
+	size_t sockets, socket_cap;
+	struct hash_table by_inode;             /* to the newest socket that had it */
 	struct net_socket *open;                /* see sockets_open */
 	struct net_socket **bound;              /* those that have an address, or had one that nobody has taken since */
 	size_t bounds;

@@ -6,6 +6,8 @@
  * What a request does to the one value that it meets is the same for all (op_decide). */
 #include "services.h"
 
+#include "base/array.h"
+#include "base/hash_table.h"
 #include "base/pages.h"
 #include "base/text_input.h"
 #include "trace/field.h"
@@ -54,71 +56,6 @@ static struct value *value_new(struct slice text)
 	memcpy(room + text.n, canon.s, canon.n);
 	buf_done(&canon);
 	return v;
-}
-
-/* --- names: text to a small number, in the order of first use --- */
-
-struct names {
-	struct slice *name; /* owned, with their text */
-	uint32_t *slot;     /* owned; 1 + number, 0 is free; a power of two, at most half full */
-	uint32_t count, slots;
-};
-
-static void names_free(struct names *t)
-{
-	for (uint32_t i = 0; i < t->count; i++)
-		free((char *)(uintptr_t)t->name[i].s);
-	free(t->name);
-	free(t->slot);
-}
-
-/* The slot of the name, or the free one where it belongs. */
-static uint32_t *names_slot(const struct names *t, struct slice name)
-{
-	uint32_t mask = t->slots - 1, i = (uint32_t)hash_bytes(0, name.s, name.n) & mask;
-	while (t->slot[i] != 0 && !slice_eq(t->name[t->slot[i] - 1], name))
-		i = (i + 1) & mask;
-	return &t->slot[i];
-}
-
-static void names_grow(struct names *t)
-{
-	free(t->slot);
-	t->slots = t->slots ? 2 * t->slots : 16;
-	t->slot = xcalloc(t->slots, sizeof *t->slot);
-	t->name = xrealloc(t->name, t->slots / 2 * sizeof *t->name);
-	for (uint32_t i = 0; i < t->count; i++)
-		*names_slot(t, t->name[i]) = i + 1;
-}
-
-/* The name's number; a new name gets the next one. */
-static uint32_t names_number(struct names *t, struct slice name)
-{
-	if (2 * t->count >= t->slots)
-		names_grow(t);
-	uint32_t *slot = names_slot(t, name);
-	if (*slot == 0) {
-		char *copy = xmalloc(name.n);
-		if (name.n > 0)
-			memcpy(copy, name.s, name.n);
-		t->name[t->count] = (struct slice){ copy, name.n };
-		*slot = ++t->count;
-	}
-	return *slot - 1;
-}
-
-/* Room for one per name: grows by doubling and clears what is new. */
-static void *per_name(void *array, uint32_t *cap, uint32_t count, size_t size)
-{
-	if (count <= *cap)
-		return array;
-	uint32_t cap_new = *cap ? *cap : 16;
-	while (cap_new < count)
-		cap_new *= 2;
-	char *grown = xrealloc(array, cap_new * size);
-	memset(grown + *cap * size, 0, (cap_new - *cap) * size);
-	*cap = cap_new;
-	return grown;
 }
 
 /* --- requests --- */
@@ -185,14 +122,15 @@ struct version {
 
 struct history_of_key {
 	struct version *version; /* owned; oldest first */
-	uint32_t count, cap;
+	uint32_t count;
+	size_t cap;
 };
 
 struct seq {
-	struct names keys, senders;
+	struct hash_table keys, senders;
 	struct history_of_key *key; /* owned; by number of the key */
 	uint64_t *seen;             /* owned; by number of the sender: the state that it saw last */
-	uint32_t key_cap, seen_cap;
+	size_t key_cap, seen_cap;
 	uint64_t newest;            /* number of the newest state; 0 is the empty one */
 	uint64_t window;            /* states that are kept */
 	struct rng rng;
@@ -200,15 +138,13 @@ struct seq {
 
 static void seq_free(struct seq *s)
 {
-	for (uint32_t i = 0; i < s->keys.count; i++) {
+	for (size_t i = 0; i < s->keys.n; i++) {
 		for (uint32_t k = 0; k < s->key[i].count; k++)
 			value_unref(s->key[i].version[k].value);
 		free(s->key[i].version);
 	}
 	free(s->key);
 	free(s->seen);
-	names_free(&s->keys);
-	names_free(&s->senders);
 }
 
 static uint64_t seq_oldest(const struct seq *s)
@@ -239,16 +175,15 @@ static void history_trim(struct history_of_key *h, uint64_t oldest)
 static void seq_append(struct seq *s, struct history_of_key *h, struct value *v)
 {
 	s->newest++;
-	h->version = per_name(h->version, &h->cap, h->count + 1, sizeof *h->version);
-	h->version[h->count++] = (struct version){ s->newest, value_ref(v) };
+	HEAP_APPEND(h->version, h->count, h->cap, (struct version){ s->newest, value_ref(v) });
 	history_trim(h, seq_oldest(s));
 }
 
 static struct outcome seq_apply(struct seq *s, struct slice src, const struct op *op)
 {
-	uint32_t k = names_number(&s->keys, op->key->canon), sender = names_number(&s->senders, src);
-	s->key = per_name(s->key, &s->key_cap, s->keys.count, sizeof *s->key);
-	s->seen = per_name(s->seen, &s->seen_cap, s->senders.count, sizeof *s->seen);
+	uint32_t k = hash_table_add(&s->keys, op->key->canon), sender = hash_table_add(&s->senders, src);
+	s->key = heap_room_zeroed(s->key, k, &s->key_cap, sizeof *s->key);
+	s->seen = heap_room_zeroed(s->seen, sender, &s->seen_cap, sizeof *s->seen);
 	struct history_of_key *h = &s->key[k];
 	uint64_t from = seq_oldest(s);
 	if (s->seen[sender] > from)
@@ -280,22 +215,21 @@ struct lww_key {
 };
 
 struct lww {
-	struct names keys;
+	struct hash_table keys;
 	struct lww_key *key; /* owned; by number of the key */
 	uint32_t *differ;    /* owned; the keys whose copies may differ: a merge looks at these alone */
-	uint32_t key_cap, differ_cap, differ_count;
+	size_t key_cap, differ_cap, differ_count;
 	int64_t clock[REPLICAS]; /* the time of the replica's next write */
 	struct rng rng;
 };
 
 static void lww_free(struct lww *w)
 {
-	for (uint32_t i = 0; i < w->keys.count; i++)
+	for (size_t i = 0; i < w->keys.n; i++)
 		for (int r = 0; r < REPLICAS; r++)
 			value_unref(w->key[i].at[r].value);
 	free(w->key);
 	free(w->differ);
-	names_free(&w->keys);
 }
 
 /* The source's copy wins when it is not older. */
@@ -340,15 +274,14 @@ static void lww_write(struct lww *w, uint32_t number, uint64_t replica, struct v
 	value_unref(old);
 	if (k->listed)
 		return;
-	w->differ = per_name(w->differ, &w->differ_cap, w->differ_count + 1, sizeof *w->differ);
-	w->differ[w->differ_count++] = number;
+	HEAP_APPEND(w->differ, w->differ_count, w->differ_cap, number);
 	k->listed = true;
 }
 
 static struct outcome lww_apply(struct lww *w, struct op *op)
 {
-	uint32_t k = names_number(&w->keys, op->key->canon);
-	w->key = per_name(w->key, &w->key_cap, w->keys.count, sizeof *w->key);
+	uint32_t k = hash_table_add(&w->keys, op->key->canon);
+	w->key = heap_room_zeroed(w->key, k, &w->key_cap, sizeof *w->key);
 	uint64_t from = rng_below(&w->rng, REPLICAS), to = rng_below(&w->rng, REPLICAS);
 	lww_merge(w, to, from);
 	uint64_t replica = rng_below(&w->rng, REPLICAS);
@@ -363,6 +296,7 @@ static struct outcome lww_apply(struct lww *w, struct op *op)
 /* --- all of them --- */
 
 struct services {
+	struct arena names; /* of keys and senders */
 	struct seq lin, seq;
 	struct lww lww;
 	int64_t ts; /* the next one of lin-tso */
@@ -376,8 +310,10 @@ struct services {
 struct services *services_new(uint64_t seed)
 {
 	struct services *s = xcalloc(1, sizeof *s);
-	s->lin.window = 1;
-	s->seq.window = SEQ_WINDOW;
+	const struct hash_table empty = { .arena = &s->names };
+	s->lin = (struct seq){ .keys = empty, .senders = empty, .window = 1 };
+	s->seq = (struct seq){ .keys = empty, .senders = empty, .window = SEQ_WINDOW };
+	s->lww.keys = empty;
 	rng_seed(&s->lin.rng, rng_derive(seed, SERVICE_LIN_KV));
 	rng_seed(&s->seq.rng, rng_derive(seed, SERVICE_SEQ_KV));
 	rng_seed(&s->lww.rng, rng_derive(seed, SERVICE_LWW_KV));
@@ -391,6 +327,7 @@ void services_free(struct services *s)
 	seq_free(&s->lin);
 	seq_free(&s->seq);
 	lww_free(&s->lww);
+	arena_done(&s->names);
 	free(s);
 }
 
@@ -410,17 +347,16 @@ static void report_write(const struct services *s, int service, struct slice key
 
 static void seq_restore(struct seq *s, struct slice key, struct value *value)
 {
-	uint32_t k = names_number(&s->keys, key);
-	s->key = per_name(s->key, &s->key_cap, s->keys.count, sizeof *s->key);
+	uint32_t k = hash_table_add(&s->keys, key);
+	s->key = heap_room_zeroed(s->key, k, &s->key_cap, sizeof *s->key);
 	struct history_of_key *h = &s->key[k];
-	h->version = per_name(h->version, &h->cap, h->count + 1, sizeof *h->version);
-	h->version[h->count++] = (struct version){ .since = 0, .value = value_ref(value) };
+	HEAP_APPEND(h->version, h->count, h->cap, (struct version){ .since = 0, .value = value_ref(value) });
 }
 
 static void lww_restore(struct lww *w, struct slice key, struct value *value)
 {
-	uint32_t k = names_number(&w->keys, key);
-	w->key = per_name(w->key, &w->key_cap, w->keys.count, sizeof *w->key);
+	uint32_t k = hash_table_add(&w->keys, key);
+	w->key = heap_room_zeroed(w->key, k, &w->key_cap, sizeof *w->key);
 	for (uint64_t replica = 0; replica < REPLICAS; replica++)
 		lww_write(w, k, replica, value);
 }

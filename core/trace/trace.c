@@ -5,13 +5,14 @@
 #include <stdlib.h>
 
 #include "base/costly_asserts.h"
+#include "base/hash_table.h"
 #include "byzantine_mark.h"
 #include "call_origin.h"
 #include "event_types.h"
 #include "exchanges.h"
 
 /* A directory of chunks that is as large as it will ever be: it never moves, so another thread can read it. */
-enum { CHUNKS_MAX = 1 << 16, TYPE_SLOTS = 2 * TYPES_MAX };
+enum { CHUNKS_MAX = 1 << 16 };
 
 /* Where a lane's time stands: the clock after its last merge ([0] is how many entries follow), its own tick,
  * and what it was last told. */
@@ -31,8 +32,7 @@ struct trace {
 	struct exchanges exchanges;
 	struct buf prints; /* the seq of each line that a node printed, as uint64_t */
 	struct slice types[TYPES_MAX];
-	uint16_t types_n;
-	uint16_t type_slot[TYPE_SLOTS]; /* 0: free */
+	struct hash_table type_numbers; /* one less than a type; only the writer may use it */
 	struct lane_clock clock[LANES_MAX];
 	int lanes_used; /* entries that a clock needs */
 	uint64_t hash;
@@ -46,7 +46,7 @@ struct trace *trace_new(struct arena *arena, const struct lanes *lanes)
 	t->lanes = lanes;
 	arena_init(&t->events);
 	t->chunks = xcalloc(CHUNKS_MAX, sizeof *t->chunks);
-	t->types_n = 1;
+	t->type_numbers.arena = arena;
 	t->types[0] = SLICE("");
 	return t;
 }
@@ -305,26 +305,18 @@ struct slice trace_body(const struct trace *t, const struct event *e)
 
 /* --- types --- */
 
-static uint16_t *type_place(const struct trace *t, struct slice type)
-{
-	size_t at = hash_bytes(1, type.s, type.n) % TYPE_SLOTS;
-	uint16_t *slots = (uint16_t *)(uintptr_t)t->type_slot;
-	while (slots[at] && !slice_eq(t->types[slots[at]], type))
-		at = (at + 1) % TYPE_SLOTS;
-	return &slots[at];
-}
-
 uint16_t trace_type(struct trace *t, struct slice type)
 {
 	if (!type.s)
 		return 0;
-	uint16_t *place = type_place(t, type);
-	if (*place)
-		return *place;
-	if (t->types_n == TYPES_MAX) /* a node that invents types without end: the rest has none */
-		return 0;
-	t->types[t->types_n] = arena_copy(t->arena, type);
-	return *place = t->types_n++;
+	uint32_t number = hash_table_find(&t->type_numbers, type);
+	if (number == HASH_ABSENT) {
+		if (t->type_numbers.n + 1 == TYPES_MAX) /* a node that invents types without end: the rest has none */
+			return 0;
+		number = hash_table_add(&t->type_numbers, type);
+		t->types[number + 1] = t->type_numbers.key[number];
+	}
+	return (uint16_t)(number + 1);
 }
 
 struct slice trace_type_name(const struct trace *t, uint16_t type)

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "base/hash_table.h"
 #include "body_text.h"
 #include "inquiry.h"
 
@@ -23,7 +24,7 @@ struct table {
 	struct row *row;
 	size_t n;
 	uint64_t messages, bytes;
-	uint64_t *sent, sent_cap; /* a hash set of (sender, receiver, body) */
+	struct hash_table sent; /* of (body, sender and receiver) */
 };
 
 /* Timers often have a number in their name. */
@@ -44,13 +45,8 @@ static bool is_same_trigger(const struct event *a, const struct event *b)
 
 static bool is_repeat(struct table *t, const struct event *e)
 {
-	uint64_t key = rng_derive(body_hash(e->text), (uint64_t)e->src << 16 | (uint64_t)e->dst) | 1;
-	uint64_t at = key % t->sent_cap;
-	while (t->sent[at] && t->sent[at] != key)
-		at = (at + 1) % t->sent_cap;
-	bool found = t->sent[at];
-	t->sent[at] = key;
-	return found;
+	size_t known = t->sent.n;
+	return pair_number(&t->sent, (int64_t)body_hash(e->text), e->src * LANES_MAX + e->dst) < known;
 }
 
 static void count(const struct inquiry *q, struct table *t, const struct event *e)
@@ -161,8 +157,7 @@ bool message_is_counted(const struct trace *t, const struct counted_messages *c,
 void traffic_table(struct inquiry *q)
 {
 	int64_t since_ns = q->run->counted.since_ns;
-	struct table t = { .row = arena_zero(&q->arena, ROWS_MAX * sizeof *t.row), .sent_cap = 2 * q->until + 1 };
-	t.sent = arena_zero(&q->arena, t.sent_cap * sizeof *t.sent);
+	struct table t = { .row = arena_zero(&q->arena, ROWS_MAX * sizeof *t.row), .sent.arena = &q->arena };
 	for (uint64_t seq = 1; seq <= q->until; seq++) {
 		const struct event *e = trace_at(q->trace, seq);
 		if (message_is_counted(q->trace, &q->run->counted, e))

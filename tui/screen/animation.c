@@ -1,22 +1,22 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
+#include "base/hash_table.h"
 #include "picture.h"
 
-enum { BUCKETS = 1 << 14 };
-
 struct piece {
-	struct piece *next;  /* in its bucket */
-	char *svg;           /* owned */
+	const char *svg;
 	bool background;
 	size_t order;        /* of its first appearance */
-	int64_t *toggle_ms;  /* owned; when it appears, disappears, appears, ... */
-	size_t toggles;
+	int64_t *toggle_ms;  /* when it appears, disappears, appears, ... */
+	size_t toggles, toggles_cap;
 };
 
 struct animation {
-	struct piece *bucket[BUCKETS];
-	struct piece **piece; /* owned, with the pieces */
+	struct arena arena;
+	struct hash_table by_svg;
+	struct piece **piece;
 	size_t pieces, pieces_cap;
 	int w, h;
 	int64_t frame_ms, end_ms, poster_ms; /* the latest frame lasts from frame_ms to end_ms */
@@ -29,30 +29,20 @@ struct animation *animation_new(void)
 
 void animation_free(struct animation *a)
 {
-	for (size_t i = 0; i < a->pieces; i++) {
-		free(a->piece[i]->svg);
-		free(a->piece[i]->toggle_ms);
-		free(a->piece[i]);
-	}
-	free(a->piece);
+	arena_done(&a->arena);
 	free(a);
 }
 
 static struct piece *find_or_add(struct animation *a, const char *svg, bool background)
 {
-	struct piece **bucket = &a->bucket[hash_bytes(1, svg, strlen(svg)) % BUCKETS];
-	for (struct piece *p = *bucket; p; p = p->next)
-		if (strcmp(p->svg, svg) == 0)
-			return p;
-	if (a->pieces == a->pieces_cap) {
-		a->pieces_cap = a->pieces_cap ? 2 * a->pieces_cap : 1024;
-		a->piece = xrealloc(a->piece, a->pieces_cap * sizeof *a->piece);
+	a->by_svg.arena = &a->arena;
+	union hash_value *known = hash_table_value(&a->by_svg, slice_of(svg));
+	if (!known->item) {
+		struct piece *p = known->item = arena_alloc(&a->arena, sizeof *p);
+		*p = (struct piece){ .svg = a->by_svg.key[a->pieces].s, .background = background, .order = a->pieces };
+		ARENA_APPEND(&a->arena, a->piece, a->pieces, a->pieces_cap, p);
 	}
-	struct piece *p = xmalloc(sizeof *p);
-	*p = (struct piece){ .next = *bucket, .svg = xstrdup(svg), .background = background, .order = a->pieces };
-	a->piece[a->pieces++] = p;
-	*bucket = p;
-	return p;
+	return known->item;
 }
 
 static void show_piece(void *ctx, const char *svg, bool background)
@@ -60,9 +50,8 @@ static void show_piece(void *ctx, const char *svg, bool background)
 	struct animation *a = ctx;
 	struct piece *p = find_or_add(a, svg, background);
 	if (!p->toggles || p->toggle_ms[p->toggles - 1] != a->frame_ms) {
-		p->toggles += 2;
-		p->toggle_ms = xrealloc(p->toggle_ms, p->toggles * sizeof *p->toggle_ms);
-		p->toggle_ms[p->toggles - 2] = a->frame_ms;
+		ARENA_APPEND(&a->arena, p->toggle_ms, p->toggles, p->toggles_cap, a->frame_ms);
+		ARENA_APPEND(&a->arena, p->toggle_ms, p->toggles, p->toggles_cap, a->end_ms);
 	}
 	p->toggle_ms[p->toggles - 1] = a->end_ms;
 }

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "pair_index.h"
+#include "base/hash_table.h"
 
 /* An offset that is known to hold a message, and the first operation that showed it. */
 struct record {
@@ -29,7 +29,7 @@ struct checker {
 	const struct kafka_op *op;
 	size_t n, entries;
 	bool strict;
-	struct pair_index message_index, position_index;
+	struct hash_table message_index, position_index;
 	struct message *message;
 	struct position *position;
 	struct record *record; /* sorted by key and offset */
@@ -76,7 +76,7 @@ static void add_send(struct checker *c, const struct kafka_op *op)
 		m->acknowledged = op;
 }
 
-static void add_record(struct checker *c, struct pair_index *offsets, struct record r)
+static void add_record(struct checker *c, struct hash_table *offsets, struct record r)
 {
 	struct message *m = message_of(c, r.entry);
 	uint32_t i = pair_number(offsets, r.entry.key, r.entry.offset);
@@ -98,7 +98,7 @@ static void add_record(struct checker *c, struct pair_index *offsets, struct rec
 
 static void build_logs(struct checker *c)
 {
-	struct pair_index offsets = { .arena = c->arena };
+	struct hash_table offsets = { .arena = c->arena };
 	for (const struct kafka_op *op = c->op; op < c->op + c->n; op++)
 		if (op->f == KAFKA_SEND)
 			add_send(c, op);
@@ -203,7 +203,7 @@ static void check_poll(struct checker *c, const struct kafka_op *op, size_t assi
 
 static void check_clients(struct checker *c)
 {
-	struct pair_index processes = { .arena = c->arena };
+	struct hash_table processes = { .arena = c->arena };
 	size_t *assignments = arena_zero(c->arena, (c->n + 1) * sizeof *assignments);
 	for (const struct kafka_op *op = c->op; op < c->op + c->n; op++) {
 		size_t *assignment = &assignments[pair_number(&processes, op->process, 0)];

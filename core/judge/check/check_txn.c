@@ -13,7 +13,7 @@
 
 #include <stdlib.h>
 
-#include "pair_index.h"
+#include "base/hash_table.h"
 #include "txn_graph.h"
 
 struct write {
@@ -77,7 +77,7 @@ static bool counts(const struct txn *t, const struct txn_micro *m)
 }
 
 /* A column for each key, with room for its writes and reads. */
-static void columns_make(struct work *w, struct pair_index *keys)
+static void columns_make(struct work *w, struct hash_table *keys)
 {
 	size_t cap = 0;
 	for (const struct txn *t = w->txns; t < w->txns + w->n; t++)
@@ -97,7 +97,7 @@ static void columns_make(struct work *w, struct pair_index *keys)
 
 static void collect(struct work *w)
 {
-	struct pair_index keys = { .arena = &w->arena };
+	struct hash_table keys = { .arena = &w->arena };
 	columns_make(w, &keys);
 	for (uint32_t i = 0; i < w->n; i++) {
 		const struct txn *t = &w->txns[i];

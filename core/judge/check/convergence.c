@@ -1,10 +1,9 @@
 /* convergence.c - the check behind eventual consistency. */
+#include "base/hash_table.h"
 #include "consistency.h"
 
-#include "pair_index.h"
-
 struct final_reads {
-	struct pair_index readers; /* key and client of those seen so far */
+	struct hash_table readers; /* key and client of those seen so far */
 	size_t compared;
 };
 

@@ -1,6 +1,6 @@
 /* history_bank.c - the invariants of Jepsen's bank test. Each read returns all balances, as a map or a list. */
+#include "base/hash_table.h"
 #include "ops_file.h"
-#include "pair_index.h"
 
 enum { CONSTANT_TOTAL, NON_NEGATIVE };
 
@@ -88,7 +88,7 @@ static struct consistency_report check_total(struct arena *a, const struct ops_f
 
 void bank_history_judge(struct arena *a, const struct ops_file *f, int, struct consistency_report *r)
 {
-	struct pair_index keys = { .arena = a };
+	struct hash_table keys = { .arena = a };
 	size_t *first = arena_zero(a, (f->n + 1) * sizeof *first); /* by key: 1 + the index of its first read */
 	r[CONSTANT_TOTAL] = r[NON_NEGATIVE] = (struct consistency_report){ .verdict = LIN_PASS };
 	for (size_t i = 0; i < f->n; i++) {

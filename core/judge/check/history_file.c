@@ -4,15 +4,15 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/hash_table.h"
 #include "base/text.h"
-#include "pair_index.h"
 
 struct reader {
 	struct history_file *h;
 	uint32_t events;       /* of clients */
 	int64_t position;      /* of the current event among all, from 0 */
 	double latest_time;
-	struct pair_index clients;
+	struct hash_table clients;
 	size_t *pending;       /* by client: 1 + the index of its open operation, or 0 */
 	size_t pending_cap, op_cap, fault_cap;
 };

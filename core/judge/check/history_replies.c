@@ -1,6 +1,6 @@
 /* history_replies.c - Maelstrom's `echo` and `unique-ids` workloads, in which the order of operations plays no part. */
+#include "base/hash_table.h"
 #include "ops_file.h"
-#include "pair_index.h"
 
 const struct consistency echo_levels[] = { { "echoed", "each reply has the value that was sent" }, { 0 } };
 const struct consistency unique_id_levels[] = { { "unique", "no ID is generated twice" }, { 0 } };
@@ -26,7 +26,7 @@ void echo_history_judge(struct arena *a, const struct ops_file *f, int, struct c
 
 void unique_id_history_judge(struct arena *a, const struct ops_file *f, int, struct consistency_report *r)
 {
-	struct pair_index ids = { .arena = a };
+	struct hash_table ids = { .arena = a };
 	size_t *first = arena_alloc(a, (f->n + 1) * sizeof *first); /* by ID: the operation that generated it */
 	*r = (struct consistency_report){ .verdict = LIN_PASS };
 	for (size_t i = 0; i < f->n && r->verdict == LIN_PASS; i++) {

@@ -5,8 +5,9 @@
  * operation completes before one of lower rank is invoked. */
 #include <stdlib.h>
 
+#include "base/compare.h"
+#include "base/hash_table.h"
 #include "ops_file.h"
-#include "pair_index.h"
 
 enum { LINEARIZABLE, EVENTUAL };
 
@@ -31,7 +32,7 @@ struct read {
 struct set {
 	const struct history_file *history;
 	int level;
-	struct pair_index index;
+	struct hash_table index;
 	struct element *element;
 	struct read *read; /* in invocation order at first */
 	size_t elements, reads;
@@ -126,7 +127,7 @@ static struct consistency_report check_lost(struct arena *a, const struct set *s
 static struct consistency_report rank_elements(struct arena *a, struct set *s)
 {
 	size_t ranked = 0;
-	qsort(s->read, s->reads, sizeof *s->read, edn_compare);
+	qsort(s->read, s->reads, sizeof *s->read, compare_int64);
 	for (const struct read *r = s->read; r < s->read + s->reads; r++) {
 		for (size_t i = 0; i < r->op->list_n; i++) {
 			struct element *e = find(s, r->op->list[i]);

@@ -1,8 +1,8 @@
 /* history_txn.c - isolation levels of recorded transactions: Elle's list-append and rw-register workloads, and
  * Knossos's multi-register. */
+#include "base/hash_table.h"
 #include "check_txn.h"
 #include "ops_file.h"
-#include "pair_index.h"
 #include "txn_model.h"
 
 enum { MICROS_MAX = 1000 };
@@ -21,7 +21,7 @@ struct txn_history {
 	struct txn *txn;           /* one for each recorded operation */
 	bool registers;            /* the keys hold registers, not lists */
 	uint32_t repeated_line;    /* the first line that writes a value to a register again, or 0 */
-	struct pair_index written; /* keys and values */
+	struct hash_table written; /* keys and values */
 };
 
 /* --- reading --- */

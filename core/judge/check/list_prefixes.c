@@ -1,16 +1,16 @@
 /* list_prefixes.c - the trie of the lists that reads returned. A node is the number of the pair (parent, element). */
 #include "list_prefixes.h"
 
-#include "pair_index.h"
+#include "base/hash_table.h"
 
 enum { EMPTY_LIST = -1, UNOBSERVED = -2 };
 
 struct context {
-	const struct pair_index *trie;
+	const struct hash_table *trie;
 	int64_t result; /* the node of a read's list */
 };
 
-static int64_t insert(struct pair_index *trie, const int64_t *list, size_t n)
+static int64_t insert(struct hash_table *trie, const int64_t *list, size_t n)
 {
 	int64_t node = EMPTY_LIST;
 	for (size_t i = 0; i < n; i++)
@@ -20,9 +20,9 @@ static int64_t insert(struct pair_index *trie, const int64_t *list, size_t n)
 
 void list_prefixes_attach(struct arena *a, struct lin_op *ops, size_t n, size_t plain_max)
 {
-	struct pair_index keys = { .arena = a }, *trie = arena_alloc(a, sizeof *trie);
+	struct hash_table keys = { .arena = a }, *trie = arena_alloc(a, sizeof *trie);
 	size_t *count = arena_zero(a, n * sizeof *count);
-	*trie = (struct pair_index){ .arena = a };
+	*trie = (struct hash_table){ .arena = a };
 	for (size_t i = 0; i < n; i++)
 		count[pair_number(&keys, ops[i].key, 0)]++;
 	for (struct lin_op *op = ops; op < ops + n; op++) {
@@ -41,7 +41,7 @@ bool list_prefixes_step(struct lin_state now, const struct lin_op *op, int64_t *
 	if (op->f == LIN_READ)
 		return lin_is_maybe(op) || node == c->result;
 	uint32_t child = pair_find(c->trie, node, op->value);
-	next[0] = child == PAIR_ABSENT ? UNOBSERVED : (int64_t)child;
+	next[0] = child == HASH_ABSENT ? UNOBSERVED : (int64_t)child;
 	*next_n = 1;
 	return true;
 }

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/compare.h"
-#include "pair_index.h"
+#include "base/hash_table.h"
 
 bool lin_has_registers(const struct lin_model *model)
 {
@@ -53,7 +53,7 @@ static int64_t key_of(const struct consistency_case *c, const struct lin_op *op)
 
 struct consistency_case register_drop_unobserved(struct arena *a, const struct consistency_case *c)
 {
-	struct pair_index values = { .arena = a };
+	struct hash_table values = { .arena = a };
 	struct lin_op *kept = arena_alloc(a, (c->n + 1) * sizeof *kept);
 	size_t n = 0;
 	for (const struct lin_op *op = c->op; op < c->op + c->n; op++) {
@@ -89,7 +89,7 @@ void register_merge_unobserved(struct lin_op *ops, size_t n)
 
 struct consistency_case register_complete_observed(struct arena *a, const struct consistency_case *c)
 {
-	struct pair_index values = { .arena = a };
+	struct hash_table values = { .arena = a };
 	for (const struct lin_op *op = c->op; op < c->op + c->n; op++)
 		if (op->f != LIN_READ && lin_is_maybe(op))
 			pair_number(&values, op->key, op->value);
@@ -118,7 +118,7 @@ struct consistency_case register_complete_observed(struct arena *a, const struct
 }
 
 struct scan {
-	struct pair_index keys, values;
+	struct hash_table keys, values;
 	const struct lin_op **newest; /* by key: of the completed writes, the one invoked last */
 	const struct lin_op **writer; /* by key and value: of the invoked writes, the one that completes last */
 	const struct lin_op **before; /* by operation: its key's `newest` at its invocation */

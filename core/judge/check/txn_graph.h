@@ -5,8 +5,8 @@
 #ifndef DLAB_TXN_GRAPH_H
 #define DLAB_TXN_GRAPH_H
 
+#include "base/hash_table.h"
 #include "check_txn.h"
-#include "pair_index.h"
 
 /* Completes an edge that leads to the fan: `txn` is its `to`, and `value` its `next`. */
 struct txn_target {
@@ -72,7 +72,7 @@ struct txn_version {
 struct txn_versions {
 	struct arena arena;
 	struct txn_graph *graph;
-	struct pair_index index;
+	struct hash_table index;
 	struct txn_version *all; /* [index.n] */
 };
 

@@ -31,7 +31,7 @@ struct succession {
 };
 
 struct sessions {
-	struct pair_index index;         /* of client and key */
+	struct hash_table index;         /* of client and key */
 	struct sighting *latest;
 	size_t cap;
 	const struct succession **after; /* by version */

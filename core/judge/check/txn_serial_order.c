@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "pair_index.h"
+#include "base/hash_table.h"
 
 enum { NEVER_WRITTEN = -1 };
 /* The search is exponential in the concurrency. A brief one has a linear budget beyond these sizes. */
@@ -16,10 +16,10 @@ enum { SHORT_BYTES = 48 << 20, SHORT_BYTES_PER_OP = 512, SHORT_WORK = 1 << 24, S
 constexpr int64_t UNREAD = INT64_MIN + 1; /* stands for every value that no transaction read */
 
 struct store {
-	struct pair_index versions; /* key and value; the first `read` of them were read */
+	struct hash_table versions; /* key and value; the first `read` of them were read */
 	size_t read;
 	uint64_t *first_read;       /* by version: when the first transaction that read it completed */
-	struct pair_index bodies;   /* numbers sequences of writes, as pairs of a shorter sequence and a version */
+	struct hash_table bodies;   /* numbers sequences of writes, as pairs of a shorter sequence and a version */
 	int64_t initial;
 };
 
@@ -39,7 +39,8 @@ static bool store_step(struct lin_state now, const struct lin_op *op, int64_t *n
 		if (m->f != TXN_READ) {
 			*word = version;
 		} else if (c->txn->status == TXN_OK && *word != version) {
-			bool written = *word != NEVER_WRITTEN && c->store->versions.pair[*word][0] == m->key;
+			bool written = *word != NEVER_WRITTEN &&
+				hash_table_integers(&c->store->versions, (size_t)*word)[0] == m->key;
 			if (written || m->value != c->store->initial)
 				return false;
 		}
@@ -128,7 +129,7 @@ static size_t assign_lanes(struct arena *a, struct span *spans, size_t n, int64_
 /* Minimizing a counterexample lets operations happen late, so the keys of a short history share no word. */
 static size_t assign_words(struct arena *a, struct lin_op *ops, size_t n)
 {
-	struct pair_index keys = { .arena = a };
+	struct hash_table keys = { .arena = a };
 	struct span *spans = NULL;
 	size_t cap = 0;
 	for (const struct lin_op *op = ops; op < ops + n; op++) {

@@ -3,7 +3,7 @@
 #include "trace/field.h"
 #include "kv.h"
 
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/check/register_scan.h"
 #include "judge/lab/live_check.h"
 #include "judge/lab/query.h"
@@ -603,7 +603,7 @@ static void need_word(struct play *p, const struct kv_op *w, const struct kv_op 
 
 static void need_words(struct play *p, const struct kv *kv)
 {
-	struct pair_index values = { .arena = play_arena(p) };
+	struct hash_table values = { .arena = play_arena(p) };
 	size_t *writer = arena_alloc(play_arena(p), (kv->n + 1) * sizeof *writer); /* the first one of each value */
 	for (size_t i = kv->n; i-- > 0;)
 		if (kv->ops[i]->f != LIN_READ && kv_call(kv->ops[i]))
@@ -611,8 +611,8 @@ static void need_words(struct play *p, const struct kv *kv)
 	for (size_t i = 0; i < kv->n; i++) {
 		int64_t value;
 		const struct kv_op *o = kv->ops[i];
-		uint32_t number = found(o, &value) && value != LIN_NIL ? pair_find(&values, o->key, value) : PAIR_ABSENT;
-		if (number != PAIR_ABSENT && !kv->ops[writer[number]]->repeats_value && !live_is_judged(p, o->answered))
+		uint32_t number = found(o, &value) && value != LIN_NIL ? pair_find(&values, o->key, value) : HASH_ABSENT;
+		if (number != HASH_ABSENT && !kv->ops[writer[number]]->repeats_value && !live_is_judged(p, o->answered))
 			need_word(p, kv->ops[writer[number]], o);
 	}
 }

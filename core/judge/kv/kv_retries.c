@@ -1,6 +1,6 @@
 #include "kv_retries.h"
 
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/lab/query.h"
 #include "judge/lab/wording.h"
 #include "judge/play/diagnosis/hint_conditions.h"
@@ -89,7 +89,7 @@ void kv_need_same_results(struct play *p)
 	const struct trace *t = play_trace(p);
 	struct update *all = arena_alloc(play_arena(p), (history_count(play_history(p)) + 1) * sizeof *all);
 	size_t n = collect_updates(p, all), sent = 0;
-	struct pair_index requests = { .arena = play_arena(p) }; /* by client and id */
+	struct hash_table requests = { .arena = play_arena(p) }; /* by client and id */
 	size_t *update = arena_alloc(play_arena(p), (n + 1) * sizeof *update);
 	for (uint64_t seq = 1; n && seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
@@ -98,7 +98,7 @@ void kv_need_same_results(struct play *p)
 		if (e->kind != EVENT_REPLY || !trace_request(t, e))
 			continue;
 		uint32_t request = pair_find(&requests, e->dst, trace_request_id(t, e));
-		if (request != PAIR_ABSENT)
+		if (request != HASH_ABSENT)
 			take_reply(p, all[update[request]].original, e);
 	}
 }

@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/lab/live_check.h"
 #include "judge/play/live/number_doubt.h"
 #include "trace/field.h"
@@ -15,14 +15,14 @@ struct lookalikes {
 };
 
 struct lookalike_table {
-	struct pair_index index; /* by a scope, and by `loose_number` */
+	struct hash_table index; /* by a scope, and by `loose_number` */
 	struct lookalikes *at;
 	size_t cap;
 };
 
 struct kv_spellings {
 	struct lookalike_table keys, values; /* a value's scope is its key */
-	struct pair_index skipped;
+	struct hash_table skipped;
 };
 
 bool kv_is_plain(struct slice value)
@@ -72,7 +72,7 @@ static const struct lookalikes *add_value(struct play *p, struct lookalike_table
 
 bool kv_key_is_skipped(const struct kv *kv, int64_t key)
 {
-	return kv->spellings && kv->spellings->skipped.n && pair_find(&kv->spellings->skipped, key, 0) != PAIR_ABSENT;
+	return kv->spellings && kv->spellings->skipped.n && pair_find(&kv->spellings->skipped, key, 0) != HASH_ABSENT;
 }
 
 static void skip_key(struct play *p, struct kv *kv, int64_t key, const char *why)

@@ -1,7 +1,7 @@
 /* txn_rules.c - own writes, availability, convergence and durability of transactions. */
 #include "txn_rules.h"
 
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/query.h"
 #include "judge/play/kit.h"
@@ -303,7 +303,7 @@ void need_commit_at_each_node(struct play *p)
 /* --- the whole history --- */
 
 struct writers {
-	struct pair_index index; /* of key and value */
+	struct hash_table index; /* of key and value */
 	uint64_t *call_seq;
 	size_t n, cap;
 };

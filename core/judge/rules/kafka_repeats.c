@@ -1,6 +1,6 @@
 #include "kafka_repeats.h"
 
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/lab/live_check.h"
 #include "trace/field.h"
 
@@ -21,7 +21,7 @@ struct same_value {
 
 struct repeats {
 	struct play *play;
-	struct pair_index values, senders, offsets;
+	struct hash_table values, senders, offsets;
 	struct same_value *value;        /* by key and typed value */
 	struct sent_message *of_sender;  /* by that number, and the producer with its seq */
 	const struct sent_message **at;  /* by that number, and an offset */
@@ -116,7 +116,7 @@ static const struct sent_message *take_unplaced(struct same_value *same)
 static void take_polled(struct repeats *r, struct kafka_entry *e)
 {
 	uint32_t value = pair_find(&r->values, e->key, e->value);
-	if (value == PAIR_ABSENT || r->value[value].count == 1)
+	if (value == HASH_ABSENT || r->value[value].count == 1)
 		return;
 	const struct sent_message **m = message_at(r, value, e->offset);
 	if (!*m)

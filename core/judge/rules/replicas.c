@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "base/compare.h"
+#include "base/hash_table.h"
 #include "judge/check/check.h"
-#include "judge/check/pair_index.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/live_check.h"
 #include "judge/lab/phase.h"
@@ -23,7 +23,7 @@ struct replica_run {
 	size_t wanted_n;
 	const struct op **add, **read;  /* the operations behind the report; NULL until the run is judged */
 	size_t reads_n;
-	struct pair_index values;       /* numbers them in the order of `add` */
+	struct hash_table values;       /* numbers them in the order of `add` */
 	struct set_report report;
 	const char *noun;               /* for a value, as the subject of a finding */
 };

@@ -3,7 +3,7 @@
  * What is in conflict follows from who could know what (past.h). A write *has seen* another one when its node had shown
  * that value, or had confirmed it, before: then the other must go. A write *may have seen* another one when messages
  * can have brought word of it: only then may the other go. Between the two lies what nobody sees from outside. */
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/live_check.h"
 #include "judge/play/diagnosis/suspects.h"
@@ -18,7 +18,7 @@ struct siblings {
 	size_t writes, reads;
 	int64_t *value;                  /* of each write */
 	uint64_t *acknowledged;          /* of each write: the place of its acknowledgement; 0: there is none */
-	struct pair_index repeated;      /* values that a user has written more than once */
+	struct hash_table repeated;      /* values that a user has written more than once */
 	int64_t **shown;                 /* what each read shows, */
 	int *shown_n;                    /* and how many that are */
 };
@@ -52,7 +52,7 @@ static uint64_t acknowledgement(struct play *p, const struct op *write)
 
 static void find_repeated(struct play *p, struct siblings *v)
 {
-	struct pair_index seen = v->repeated = (struct pair_index){ .arena = play_arena(p) };
+	struct hash_table seen = v->repeated = (struct hash_table){ .arena = play_arena(p) };
 	for (size_t i = 0; play_is_live(p) && i < v->writes; i++) {
 		size_t known = seen.n;
 		if (pair_number(&seen, v->value[i], 0) < known)
@@ -63,7 +63,7 @@ static void find_repeated(struct play *p, struct siblings *v)
 /* A read with this value does not tell which write its node has seen. */
 static bool is_repeated(const struct siblings *v, int64_t value)
 {
-	return pair_find(&v->repeated, value, 0) != PAIR_ABSENT;
+	return pair_find(&v->repeated, value, 0) != HASH_ABSENT;
 }
 
 static struct siblings take_all(struct play *p, const struct replicas *words)

@@ -1,7 +1,7 @@
 /* txn_workload.c - generates transactions as Elle does, and turns the replies into the checker's input. */
 #include "txn_workload.h"
 
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/lab/live_check.h"
 #include "judge/play/kit.h"
 #include "txn_verdict.h"
@@ -22,7 +22,7 @@ struct txn_run {
 	struct txn_workload options;
 	struct active_key *active; /* [key_count] */
 	int64_t key_limit;
-	struct pair_index skipped; /* keys that a live check leaves out */
+	struct hash_table skipped; /* keys that a live check leaves out */
 };
 
 /* An operation's data. */
@@ -325,13 +325,13 @@ void txn_each(struct play *p, const struct op *op)
 /* A history without some keys has fewer dependencies, so an anomaly in it is also one in the whole history. */
 static struct txn without_skipped_keys(struct play *p, struct txn t)
 {
-	const struct pair_index *skipped = &((const struct txn_run *)play_data(p))->skipped;
+	const struct hash_table *skipped = &((const struct txn_run *)play_data(p))->skipped;
 	if (!skipped->n)
 		return t;
 	struct txn_micro *kept = arena_alloc(play_arena(p), (t.micro_n + 1) * sizeof *kept);
 	size_t n = 0;
 	for (size_t i = 0; i < t.micro_n; i++)
-		if (pair_find(skipped, t.micro[i].key, 0) == PAIR_ABSENT)
+		if (pair_find(skipped, t.micro[i].key, 0) == HASH_ABSENT)
 			kept[n++] = t.micro[i];
 	t.micro = kept;
 	t.micro_n = n;

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/lab/live_check.h"
 #include "judge/play/diagnosis/op_claims.h"
 #include "judge/play/diagnosis/suspects.h"
@@ -31,7 +31,7 @@ struct story {
 	enum sight promised;
 	const struct op **write, **read; /* in the order of their calls */
 	size_t writes, reads;
-	struct pair_index values;        /* numbers the versions, by key and value */
+	struct hash_table values;        /* numbers the versions, by key and value */
 	struct version *version;
 	uint64_t *excused_seq;           /* by write: replies after this event are known not to need it; or UINT64_MAX */
 };
@@ -53,7 +53,7 @@ static struct shown *shown_by(struct play *p, const struct op *op, const char *l
 static struct version *version_of(const struct story *s, int64_t key, int64_t value)
 {
 	uint32_t number = pair_find(&s->values, key, value);
-	return number == PAIR_ABSENT ? NULL : &s->version[number];
+	return number == HASH_ABSENT ? NULL : &s->version[number];
 }
 
 static bool shows(const struct shown *s, int64_t value)

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/compare.h"
-#include "judge/check/pair_index.h"
+#include "base/hash_table.h"
 #include "judge/check/register_scan.h"
 #include "judge/lab/live_check.h"
 #include "process/bounded_call.h"
@@ -88,14 +88,14 @@ static const struct lin_op **in_call_order(struct arena *a, struct lin_history h
 	return ops;
 }
 
-static struct value_use *use_of(const struct pair_index *values, struct value_use *use, int64_t value)
+static struct value_use *use_of(const struct hash_table *values, struct value_use *use, int64_t value)
 {
 	uint32_t number = pair_find(values, value, 0);
-	return &use[number == PAIR_ABSENT ? values->n : number]; /* the last one collects all other values */
+	return &use[number == HASH_ABSENT ? values->n : number]; /* the last one collects all other values */
 }
 
 /* Counts the replies before `until` that saw a value which all its earlier sources had lost to another update. */
-static void count_spent(struct arena *a, struct lin_history h, const struct pair_index *values, struct value_use *use,
+static void count_spent(struct arena *a, struct lin_history h, const struct hash_table *values, struct value_use *use,
 	uint64_t until)
 {
 	const struct lin_op **calls = in_call_order(a, h), **returns = lin_in_return_order(a, h.op, h.n);
@@ -123,7 +123,7 @@ static void count_spent(struct arena *a, struct lin_history h, const struct pair
  * value can stand for each other, but a compare-and-set goes only if all updates of its value are spent. */
 static void drop_spent_updates(struct play *p, struct lin_history *h, int64_t initial, uint64_t until)
 {
-	struct pair_index values = { .arena = play_arena(p) };
+	struct hash_table values = { .arena = play_arena(p) };
 	FOR_HISTORY(op, *h)
 		if (lin_is_maybe(op) && may_write(op) && op->call < until)
 			pair_number(&values, op->value, 0);
