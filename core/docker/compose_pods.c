@@ -235,7 +235,9 @@ void compose_pods_stop_services(struct pods *p)
 	is_interrupted_within(0);
 	puts("Stopping the services, so that they can save their data. Press Ctrl-C to kill them.");
 	fflush(stdout);
-	(void)compose_spawn(&process, &p->cluster->compose->cli, stop, &ignored);
+	struct err e;
+	if (compose_spawn(&process, &p->cluster->compose->cli, stop, &e) != 0)
+		fprintf(stderr, "dlab: %s\n", e.text);
 	while (compose_poll(&process, &ignored) > 0)
 		if (is_interrupted_within(STOP_POLL_MS)) {
 			pods_each(p, lanes_all_nodes(p->cluster->lanes), "kill", &ignored);

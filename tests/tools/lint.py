@@ -56,7 +56,9 @@ def new_files() -> list[Path]:
 def c_check(path: Path) -> Check:
     flags = shlex.split(os.environ["LINT_CFLAGS"])
     # Nodes and helper programs define the feature macro themselves.
-    flags += ["-Wno-macro-redefined"] + (["-Wno-unused-function"] if path.suffix == ".h" else [])
+    flags += ["-Wno-macro-redefined"]
+    if path.suffix == ".h":
+        flags += ["-Wno-unused-function", "-Wno-unused-const-variable"]
     if path.parts[0] == "solutions":
         # The SDK is a header. Following every call into its JSON parser takes a minute for each solution.
         flags += ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]

@@ -228,12 +228,15 @@ static void set_up(struct live_control *c)
 	struct presenter *p = c->presenter;
 	if (p->starting || !c->live)
 		return;
-	if ((size_t)p->run.step == c->puzzle.scenario->goal_step)
+	struct err e;
+	if ((size_t)p->run.step == c->puzzle.scenario->goal_step) {
 		c->puzzle.stage = PUZZLE_ATTACK;
-	else if (c->dash->narration.branch) /* a key came too early */
-		(void)control_return(c, &(struct err){ "" });
-	else if (!p->run.hurry || !c->dash->playing) /* an early key may have paused it */
+	} else if (c->dash->narration.branch) { /* a key came too early */
+		if (control_return(c, &e) != 0)
+			dash_say(c->dash, true, "%s", e.text);
+	} else if (!p->run.hurry || !c->dash->playing) { /* an early key may have paused it */
 		presenter_key(p, 1);
+	}
 }
 
 /* Also after the last undo, or `r`, has returned to the script. Time waits for the first command. */
