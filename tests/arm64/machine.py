@@ -12,13 +12,14 @@ import subprocess
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build-arm64"
 SYSTEM, SYSTEM_DISK, PACKAGE_LIST = BUILD / "system", BUILD / "system.img", BUILD / "system.packages"
-COMPILER = "aarch64-linux-gnu-gcc"
-HOST_TOOLS = ("qemu-system-aarch64", "mmdebstrap", "mke2fs", "go", "javac", "cargo", "/usr/bin/rustc", COMPILER)
+COMPILER = "aarch64-linux-gnu-gcc"  # for nodes, which are C11. It is too old for dlab, so clang compiles that
+CLANG = "clang-22"
+HOST_TOOLS = ("qemu-system-aarch64", "mmdebstrap", "mke2fs", "go", "javac", "cargo", "/usr/bin/rustc", COMPILER, CLANG)
 # This kernel has NVMe and ext4 built in, so it boots without an initramfs.
 PACKAGES = """linux-image-cloud-arm64 busybox-static base-files bash dash coreutils diffutils grep sed procps
     util-linux python3 libc-bin libc6-dev libsqlite3-dev libjansson-dev libmd4c-dev libcurl4-openssl-dev libncurses-dev
     libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev libqrencode-dev
-    libcmocka-dev binutils nodejs openjdk-17-jre-headless libstd-rust-dev"""
+    libcmocka-dev libgcc-12-dev binutils nodejs openjdk-17-jre-headless libstd-rust-dev"""
 BOOT = "busybox mount -t devtmpfs dev /dev; mkdir /src; busybox mount -t ext4 /dev/nvme0n2 /src; exec sh /src/init"
 INIT = """export PATH=/src/bin:/usr/bin:/bin:/usr/sbin:/sbin HOME=/tmp LANG=C.UTF-8 BUILD=build-arm64
 mkdir -p /proc /sys /dev/shm
@@ -83,10 +84,9 @@ def prepare_system():
 def cross_make(programs):
     libraries = f"{SYSTEM}/usr/lib/aarch64-linux-gnu"
     env = dict(os.environ, PKG_CONFIG_SYSROOT_DIR=str(SYSTEM), PKG_CONFIG_LIBDIR=f"{libraries}/pkgconfig", MAKEFLAGS="")
-    checked("make", "-C", ROOT, f"-j{len(os.sched_getaffinity(0))}", f"BUILD={BUILD.name}", f"CC={COMPILER}",
-            f"OPT={os.environ.get('ARM64_OPT', '-O2')}",
-            f"CFLAGS=-idirafter {SYSTEM}/usr/include -idirafter {SYSTEM}/usr/include/aarch64-linux-gnu",
-            f"LDFLAGS=--sysroot={SYSTEM} -Wl,-rpath-link={libraries}:{SYSTEM}/lib/aarch64-linux-gnu",
+    checked("make", "-C", ROOT, f"-j{len(os.sched_getaffinity(0))}", f"BUILD={BUILD.name}",
+            f"CC={CLANG} --target=aarch64-linux-gnu --sysroot={SYSTEM}", f"OPT={os.environ.get('ARM64_OPT', '-O2')}",
+            f"LDFLAGS=-Wl,-rpath-link={libraries}:{SYSTEM}/lib/aarch64-linux-gnu",
             *(f"{BUILD.name}/{name}" for name in programs), env=env)
 
 
