@@ -19,7 +19,7 @@ static const char released_sdk_files[] =
 	"9dd5ab35 e1302ba8 b15e7f22 5bf151cf ae5ce53d c7e4ab27 87d783e5 898fd81a 9a1be651 873e9639 123ded34 bca61e9f "
 	"67bea4dc 7204c5b4 27a71569 5dc81f03 51ae3b2b 6867caf4 14456f28 466d4c64 592e1962 748ee389 f610d4ae 1bba1d66 "
 	"82e82e78 b689ad62 d59cd211 e08d63fc eea232d8 0394de34 3378df4d 3ef96311 64d11a53 6d3443cd 9c1cc03c "
-	"bd3e5203";
+	"bd3e5203 adc8c5d9 3a9f6c5e";
 /* The same for released starters that have changed since, with those of challenge mode. That test cannot find the
  * ones that dlab generates, so compare the workspaces of `dlab new` for those. */
 static const char released_starters[] =
