@@ -1,5 +1,7 @@
 #include "shaping.h"
 
+#include "base/compare.h"
+
 #define NO_RATE "100gbit quantum 65535"
 #define ALL_HOSTS "255.255.255.255"
 #define GROUPS "224.0.0.0/4"
@@ -284,6 +286,13 @@ const char *shaping_probe_htb(void)
 		"qdisc del dev lo root\n";
 }
 
+#define NO_NETEM " (no netem: "
+
+bool shaping_status_lacks_netem(struct slice status)
+{
+	return slice_find(status, NO_NETEM);
+}
+
 void shaping_print_status(struct buf *b, const struct shaping *s)
 {
 	const char *cuts = s->nft ? "nftables" : s->iptables ? "iptables" : "agent";
@@ -291,9 +300,9 @@ void shaping_print_status(struct buf *b, const struct shaping *s)
 	buf_printf(b, "partitions: %s, loss: %s, duplication: %s, delay: %s, rate limits: %s", cuts, netem ? netem : cuts,
 		s->netem_doubles ? "netem" : agents, netem ? netem : agents, netem ? netem : s->htb ? "htb" : agents);
 	if (s->in_order)
-		buf_str(b, " (no netem: this test needs FIFO links)");
+		buf_str(b, NO_NETEM "this test needs FIFO links)");
 	else if (!s->netem)
-		buf_str(b, " (no netem: the kernel lacks sch_netem)");
+		buf_str(b, NO_NETEM "the kernel lacks sch_netem)");
 	if (!shaping_cut_tool(s))
 		buf_str(b, " (no nftables or iptables: nodes are not restricted to their peers)");
 	else if (s->iptables)

@@ -63,7 +63,7 @@ static bool is_fault(const struct trace *trace, const struct event *e)
 		return !fault_has(faults->kind, FAULT_REPAIR);
 	return e->kind == EVENT_KILL || e->kind == EVENT_PAUSE || event_is_lie(e) ||
 		(e->kind == EVENT_DROP && e->why != DROP_END) || event_is_duplicate(e) ||
-		(e->kind == EVENT_NOTE && slice_starts_with(e->text, "Byzantine fault"));
+		event_names_byzantine_nodes(e);
 }
 
 static bool is_stopped(const struct question_search *s)

@@ -62,7 +62,7 @@ bool warning_is_relevant(const struct result *r, const struct warning *w)
 	case WARNING_SLEPT: /* unless the note says it */
 		return strcmp(w->text, json_text(advice_note(r->explanation), "text")) != 0;
 	case WARNING_EXTRA_REPLY:
-		if (strstr(w->text, ALREADY_ANSWERED))
+		if (warning_is_about_second_reply(w))
 			return true;
 		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, w) &&
 			advice_basis_of(r->explanation) <= ADVICE_GUESS;

@@ -152,10 +152,10 @@ static bool is_same_measure(const struct measure *a, const struct measure *b)
 /* The BFT labs bound a figure that the engine also reports, under a longer name. JSON output has both. */
 static bool is_redundant(const struct result *r, const struct measure *m)
 {
-	if (m->bound[0] || strcmp(m->what, "messages between nodes per request") != 0)
+	if (m->bound[0] || strcmp(m->what, MEASURE_SERVER_MESSAGES) != 0)
 		return false;
 	for (int i = 0; i < r->measures_n; i++)
-		if (strcmp(r->measures[i].what, "messages per request") == 0 && r->measures[i].value == m->value)
+		if (strcmp(r->measures[i].what, MEASURE_PROTOCOL_MESSAGES) == 0 && r->measures[i].value == m->value)
 			return true;
 	return false;
 }

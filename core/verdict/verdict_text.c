@@ -204,7 +204,7 @@ static void add_claim(struct page *p, bool is_full)
 	if (is_full || (!json_array_size(claims_of(p)) && !starts_with(phase, "final:"))) /* claims locate it better */
 		add_field(p, "phase", phase, PRIORITY_SETTING, is_full ? ALL : 2);
 	bool has_room = strlen(source) <= SHORT_SOURCE || rows_of(p, cited) == rows_of(p, rule);
-	has_room &= !starts_with(source, "the lab's guide") || !finding_data_of(p->explanation, NULL).lesson_rule;
+	has_room &= !starts_with(source, SOURCE_GUIDE) || !finding_data_of(p->explanation, NULL).lesson_rule;
 	add_field(p, "rule", is_full || has_room ? cited : rule, PRIORITY_ALWAYS, ALL);
 	struct buf first = BUF_EMPTY, second = BUF_EMPTY;
 	if (!is_full)

@@ -31,13 +31,12 @@ static int damage(struct play *p, int node, struct dfs_version *v, struct slice 
 	char wrong[PATTERN_DIGITS];
 	memcpy(wrong, digits.s + start, sizeof wrong);
 	wrong[at - start] = wrong[at - start] == '7' ? '3' : '7';
-	int found = play_overwrite_stored(p, node, (struct slice){ digits.s + start, sizeof wrong },
-		(struct slice){ wrong, sizeof wrong });
+	struct slice old = { digits.s + start, sizeof wrong }, replacement = { wrong, sizeof wrong };
+	int found = play_overwrite_stored(p, node, old, replacement);
 	if (found > 0) {
 		v->corrupted |= lane_bit(node);
-		play_note_files(p, NOTE_OVERWRITTEN, node,
-			play_text(p, "disk corruption: one digit of %s changes on %s, from %.*s to %.*s", dfs_say(p, v),
-				play_node_name(p, node), PATTERN_DIGITS, digits.s + start, PATTERN_DIGITS, wrong));
+		play_note_overwrite(p, node, play_text(p, "disk corruption: one digit of %s changes on %s", dfs_say(p, v),
+			play_node_name(p, node)), old, replacement);
 	}
 	return found;
 }

@@ -20,13 +20,13 @@ static const struct wording
 		"agree_ok with \"attack\" or \"retreat\" after {0} rounds", "{x}",
 		"does {a} decide when the last round ends, and use the default for a missing order?", .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("campaign", "{1}", 'a') },
-	malformed = { "Message format: an order names its campaign and its path", "the lab's guide, part 1",
+	malformed = { "Message format: an order names its campaign and its path", SOURCE_GUIDE ", part 1",
 		"attack or retreat, and a path of at most {0} different nodes from the commander to the sender, without the "
 		"receiver", "{a} sent {x} to {y}", "does {a} append its name to the path, and send only to nodes outside it?",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_PATHS, .subject = SUBJECT("campaign", "{1}", 0),
 		.claims = { CLAIM_WRONG('a', "sent an invalid order") } },
 	wrong_chain = { "Message format: a signed order has one signature for each node on its path",
-		"the lab's guide, part 5", "`chain` has the signatures of the path's nodes before the sender, in that order",
+		SOURCE_GUIDE ", part 5", "`chain` has the signatures of the path's nodes before the sender, in that order",
 		"{a} sent {x} to {y}",
 		"is the commander's chain empty? Does {a} verify every signature, "
 		"and append the sender's `sig` to the chain?", .kind = FINDING_OTHER,

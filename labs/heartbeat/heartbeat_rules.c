@@ -32,17 +32,17 @@ enum {
 enum detector { FIXED, ADAPTIVE, PHI, OWN };
 
 static const struct wording
-	too_rare = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
+	too_rare = { "Heartbeats: every node sends one to every peer each 100 ms", SOURCE_GUIDE ", part 1",
 		"a message of type heartbeat from {a} to {x} every 100 ms", "{a} sent none in the {0} ms before {@a}",
 		"does {a} start a timer in init, and set it again each time? Does it keep sending to peers that it suspects?",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_HEARTBEATS, .subject = SUBJECT("node", "{x}", 0),
 		.claims = { CLAIM('b', "sent it a heartbeat"), CLAIM_WRONG('a', "sent it none for {0} ms") } },
-	too_often = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
+	too_often = { "Heartbeats: every node sends one to every peer each 100 ms", SOURCE_GUIDE ", part 1",
 		"a message of type heartbeat from {a} to {x} every 100 ms", "{a} sent one at {@a}, and the next at {@b}",
 		"is there just one timer? A heartbeat needs no reply", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_HEARTBEATS, .subject = SUBJECT("node", "{x}", 0),
 		.claims = { CLAIM('a', "sent it a heartbeat"), CLAIM_WRONG('b', "sent another too soon") } },
-	not_a_peer = { "Reply format: only other nodes are suspected", "the lab's guide, part 1",
+	not_a_peer = { "Reply format: only other nodes are suspected", SOURCE_GUIDE ", part 1",
 		"only names of other nodes in \"suspected\"", "{x}", "does {a} leave itself out?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_REPLIES, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "suspects a non-peer") } },
@@ -54,13 +54,13 @@ static const struct wording
 		"{b} still trusted {x} at {@b}, {0} ms after {z} at {@a}", NULL, .kind = FINDING_OTHER,
 		.lesson_rule = RULE_COMPLETENESS, .subject = SUBJECT("node", "{x}", 0),
 		.claims = { CLAIM('a', "{w}"), CLAIM_WRONG('b', "trusts it after {0} ms") } },
-	no_phi = { "Reply format: phi has a number for every peer", "the lab's guide, part 3",
+	no_phi = { "Reply format: phi has a number for every peer", SOURCE_GUIDE ", part 3",
 		"a number for {x} in \"phi\"", "{y}",
 		"does {a} list every other node, even one that it has not heard from? JSON has no infinity, "
 		"so limit phi to 10", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_EVERY_PEER, .subject = SUBJECT("node", "{x}", 0),
 		.claims = { CLAIM_WRONG('a', "gave it no phi") } },
-	inconsistent = { "Thresholds: a peer is suspected if its phi is at least the threshold", "the lab's guide, part 3",
+	inconsistent = { "Thresholds: a peer is suspected if its phi is at least the threshold", SOURCE_GUIDE ", part 3",
 		"{b} {z} {x} at the threshold {0}", "{y}; at the same instant, {w}",
 		"does {b} compare phi with this request's threshold, or 8 without one? "
 		"Do both requests use the same function?", .kind = FINDING_OTHER,

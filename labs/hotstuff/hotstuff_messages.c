@@ -4,7 +4,7 @@
 #include "canon.h"
 #include "phase.h"
 
-#define GUIDE "the lab's guide, Contract"
+#define GUIDE SOURCE_GUIDE ", Contract"
 #define SENT "{a} sent a {x} for view {0} at {@a}"
 #define IN_ITS_VIEW .subject = SUBJECT("view", "{0}", 0)
 

@@ -3,7 +3,7 @@
 
 #include "scene.h"
 
-#define GUIDE "the lab's guide, parts 3 and 4"
+#define GUIDE SOURCE_GUIDE ", parts 3 and 4"
 
 enum { T = BFT_TIMEOUT_MS, LAST_VIEW = VIEWS_PER_TURN - 1, OWN_VIEW = 30, FAR_VIEW = 90 };
 

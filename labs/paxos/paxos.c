@@ -271,7 +271,7 @@ static void need_decision(struct play *p, const struct op *op)
 static void need_queued_decision(struct play *p, const struct op *answered, const struct op *op)
 {
 	static const struct wording forgotten = { "Liveness: a proposer answers every waiting client",
-		"the lab's guide, part 2", "propose_ok for the request that {a} received at {@a}",
+		SOURCE_GUIDE ", part 2", "propose_ok for the request that {a} received at {@a}",
 		"no reply, although {b} answered another client at {@b}",
 		"many clients were waiting at {a}. Does it keep every one of them until the value is chosen?",
 		.kind = FINDING_LIVENESS, .lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
@@ -813,7 +813,7 @@ static void begin_store(struct play *p)
 	kv->narrower_rule = narrower_rule;
 	kv->why_stalled = why_stalled;
 	kv->sources = (struct kv_sources){ .progress = PAXOS_PAPER "3", .durability = PAXOS_PAPER "3",
-		.exactly_once = "the lab's guide, part 5", .fresh_reads = "the lab's guide, part 4" };
+		.exactly_once = SOURCE_GUIDE ", part 5", .fresh_reads = SOURCE_GUIDE ", part 4" };
 }
 
 static void play_store(struct play *p)

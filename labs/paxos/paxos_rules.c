@@ -17,7 +17,7 @@
 #include "wording.h"
 
 static const struct wording
-	malformed = { "Message format: Paxos messages have the required fields", "the lab's guide, parts 1 and 2",
+	malformed = { "Message format: Paxos messages have the required fields", SOURCE_GUIDE ", parts 1 and 2",
 		"{x}", "{a} sent {y}: {z}", "the grader reads these messages. Compare the fields with the table in the guide",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "sent a malformed message") } },
@@ -26,7 +26,7 @@ static const struct wording
 		"does the ballot contain the node's number? Multiples of 100 are reserved for the grader",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_UNIQUE_BALLOTS, .subject = SUBJECT("ballot", "{0}", 0),
 		.claims = { CLAIM('a', "used it"), CLAIM_WRONG('b', "used it too") } },
-	reserved_ballots = { "Uniqueness: a proposer avoids the grader's ballots", "the lab's guide, part 2",
+	reserved_ballots = { "Uniqueness: a proposer avoids the grader's ballots", SOURCE_GUIDE ", part 2",
 		"ballots that are not multiples of 100", "{a} used ballot {0} at {@a}, and then ballot {1} at {@b}",
 		"does the node number in a ballot begin at 1? With 0, the first node shares its ballots with the grader",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_UNIQUE_BALLOTS, .subject = SUBJECT("ballot", "{1}", 0),

@@ -365,6 +365,7 @@ static const struct test tests[] = {
 			.play = pbft_need_ignored_request_noticed, .slot = AFTER_JUDGE }) },
 
 	{ .id = "traitor-two-faced", .title = "the primary equivocates", .points = 4, FOUR(traitor),
+		.treason.is_usual = true,
 		.day.count = 60, BY(N1, hasty) },
 	{ .id = "traitor-twice", .title = "the primary orders each request twice", .points = 3, FOUR(traitor),
 		.day.clients = 1, .day.count = 20, BY(N1, twice) },

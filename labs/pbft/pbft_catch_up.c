@@ -7,7 +7,7 @@
 #include "situation.h"
 #include "swarm.h"
 
-#define GUIDE "the lab's guide, part 3"
+#define GUIDE SOURCE_GUIDE ", part 3"
 
 enum { INTERVAL = 10, TRANSFER_MS = 1500 };
 

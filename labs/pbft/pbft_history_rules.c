@@ -12,7 +12,7 @@
 #define ABOUT_VOTE .subject = SUBJECT("sequence number", "{1}", 0)
 
 static const struct wording
-	no_request = { "Validity: replicas vote only for client requests", "the lab's guide, part 1",
+	no_request = { "Validity: replicas vote only for client requests", SOURCE_GUIDE ", part 1",
 		"no vote for a digest that matches no request", SAID,
 		"before voting, does a backup check that it has received a client request with this digest?",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_VALIDITY, ABOUT_VOTE },

@@ -7,7 +7,7 @@
 enum { LATE_MS = 50, REPLY_MS = 440, FIRST_MSG_ID = 1000 }; /* together less than a replica's timeout */
 
 static const struct wording no_reply = { "Liveness: a backup waits for a request that has not arrived",
-	"the lab's guide, part 1", "a reply from every replica to a read that reached {x} 50 ms after the others",
+	SOURCE_GUIDE ", part 1", "a reply from every replica to a read that reached {x} 50 ms after the others",
 	"none from {y} within 440 ms after {@a}",
 	"does your replica keep a pre_prepare and the votes for an unknown request, "
 	"and vote and execute when it arrives?",

@@ -28,7 +28,7 @@ static const struct wording
 			"pre_prepare? Does it fill every gap with \"null\", and vote for that without a request? Does it keep "
 			"votes that arrive before their pre_prepare?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{0}", 0) },
-	no_checkpoint = { "Checkpoints: a replica announces every tenth sequence number", "the lab's guide, part 2",
+	no_checkpoint = { "Checkpoints: a replica announces every tenth sequence number", SOURCE_GUIDE ", part 2",
 		"a checkpoint for sequence number {0}. All numbers up to 30 are committed no-ops", NONE_SENT,
 		"does your replica execute a no-op, and announce a checkpoint after it too? When several numbers become "
 		"executable together, does it check each?", .kind = FINDING_OTHER,

@@ -38,7 +38,7 @@ static const struct wording
 		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{1}", 0),
 		.claims = { CLAIM('b', "carried over a digest"), CLAIM_WRONG('a', "prepared another digest") } },
-	signed_again = { "View change: a new_view has the signature of its primary", "the lab's guide, part 3",
+	signed_again = { "View change: a new_view has the signature of its primary", SOURCE_GUIDE ", part 3",
 		"the signature of {x}, the primary of view {0}, in every copy of its new_view",
 		"{a} sent a new_view for view {0} with another signature at {@a}",
 		"does only the primary of a view create its new_view? Do the others forward that message unchanged, and "

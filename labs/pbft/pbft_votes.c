@@ -5,7 +5,7 @@
 #include "query.h"
 #include "scene.h"
 
-#define GUIDE "the lab's guide, Contract"
+#define GUIDE SOURCE_GUIDE ", Contract"
 #define SAID "{a} sent {x} for view {0}, sequence number {1}, at {@a}"
 #define ABOUT_VOTE .subject = SUBJECT("sequence number", "{1}", 0)
 #define WRONG_VOTE CLAIM_WRONG('a', "sent {x} in view {0}")
@@ -361,7 +361,7 @@ void pbft_judge_votes(struct play *p)
 
 /* --- the first step: orders, and nothing after them --- */
 
-#define STEP "the lab's guide, part 1"
+#define STEP SOURCE_GUIDE ", part 1"
 enum { ORDER_MS = 2000 };
 
 static const struct wording

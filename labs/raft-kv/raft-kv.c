@@ -840,11 +840,11 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 static void play_check(struct play *p)
 {
 	static const struct wording
-		taken = { "Input validation: incomplete requests are rejected", "the lab's guide, part 1",
+		taken = { "Input validation: incomplete requests are rejected", SOURCE_GUIDE ", part 1",
 			"error 12 for {x}, which has no \"{z}\"", "{y}",
 			"does {a} check that \"{z}\" is present before it processes the request?", .kind = FINDING_OTHER,
 			.lesson_rule = RULE_VALIDATION },
-		refused = { "Input validation: valid requests are executed", "the lab's guide, part 1", "a result for {x}",
+		refused = { "Input validation: valid requests are executed", SOURCE_GUIDE ", part 1", "a result for {x}",
 			"{y}",
 			"why does {a} reject this request? Each request type requires different fields, and 0 is a valid key or "
 			"value", .kind = FINDING_OTHER,

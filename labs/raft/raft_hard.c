@@ -546,7 +546,7 @@ static const char *const garbage[] = {
 static void need_propose_rejected(struct play *p)
 {
 	static const struct wording accepted = { "Input validation: a propose without a command is rejected",
-		"the lab's guide, Tests", "error 12 in reply to {x}", "{y}",
+		SOURCE_GUIDE ", Tests", "error 12 in reply to {x}", "{y}",
 		"does your propose handler check that the command is a string, and reply with the error?",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_MALFORMED, .subject = SUBJECT("request", "propose", 'a') };
 	const struct op *op = play_ask(p, raft_need_leader(p), "{\"type\":\"propose\"}");
@@ -560,7 +560,7 @@ static void need_propose_rejected(struct play *p)
 void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 {
 	static const struct wording changed = { "Input validation: malformed messages change no state",
-		"the lab's guide, Tests",
+		SOURCE_GUIDE ", Tests",
 		"the term is still {0}, and the next command gets index {1}",
 		"the term is {2}, and the next command got index {3}",
 		"did a malformed message cause the change, or an election timeout? Validate the sender and every field "

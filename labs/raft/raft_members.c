@@ -9,7 +9,7 @@
 enum { CHANGE_MS = 10000, RETRY_MS = 500 };
 
 static const struct wording
-	odd_members = { "Reply format: reconfigure_ok lists the new members", "the lab's guide, part 5",
+	odd_members = { "Reply format: reconfigure_ok lists the new members", SOURCE_GUIDE ", part 5",
 		"\"members\" lists {x}", "{b} replied {y}",
 		"does {b} build its reply from the configuration that it has just committed?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
@@ -69,7 +69,7 @@ static struct op *send_change(struct play *p, int leader, const char *what, int 
 static void need_reply(struct play *p, const struct op *op, int rule, const char *because)
 {
 	static const struct wording silent = { "Error codes: a change that is not allowed gets error 11",
-		"the lab's guide, part 5", "error 11, because {x}", "{a} received {y}, and {z}",
+		SOURCE_GUIDE ", part 5", "error 11, because {x}", "{a} received {y}, and {z}",
 		"does {a} reply with error 11 when it refuses a change? Has it accepted this one?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('a', "did not refuse it") } };
@@ -157,7 +157,7 @@ void raft_remove(struct play *p, lane_set set, int64_t n)
 void raft_malformed_change(struct play *p, lane_set set, int64_t n)
 {
 	static const struct wording accepted = { "Input validation: a reconfigure that names no node is rejected",
-		"the lab's guide, part 5", "error 12 in reply to {x}", "{y}",
+		SOURCE_GUIDE ", part 5", "error 12 in reply to {x}", "{y}",
 		"does your reconfigure handler check that add or remove is the name of a node, and reply with the error?",
 		.kind = FINDING_OTHER,
 		.lesson_rule = RULE_MALFORMED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a') };

@@ -76,7 +76,7 @@ static const struct wording
 		"ones", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_COMMIT, .subject = SUBJECT("log index", "{1}", 0),
 		.claims = { CLAIM_WRONG('a', "applied it in a minority") } },
-	no_refusal = { "Error codes: a follower rejects proposals with error 11", "the lab's guide, Errors",
+	no_refusal = { "Error codes: a follower rejects proposals with error 11", SOURCE_GUIDE ", Errors",
 		"error 11 (temporarily-unavailable) from a follower, or propose_ok if it forwards the command to the leader",
 		"{b} {x}", "the request was valid. Which error code does {b} return when it is not the leader?",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_DEFINITE_ERRORS, .subject = SUBJECT("request", "propose", 'a'),

@@ -3,7 +3,7 @@
 
 #include "wording.h"
 
-#define GUIDE "the lab's guide, Contract"
+#define GUIDE SOURCE_GUIDE ", Contract"
 
 static const struct wording
 	queued = { "forwarding: a call is admitted or refused immediately", GUIDE,

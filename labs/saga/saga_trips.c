@@ -10,7 +10,7 @@ enum { TRIPS_MAX = 1000, RECENT = 6, POLL_MS = 20, DRAIN_MS = 100 };
 
 #define NO_HASTY_FAILURE "Validity: a trip fails only after a refusal, a timeout or a restart"
 
-static const char paper[] = "Garcia-Molina and Salem: Sagas (1987), section 1", tcc_part[] = "the lab's guide, part 4";
+static const char paper[] = "Garcia-Molina and Salem: Sagas (1987), section 1", tcc_part[] = SOURCE_GUIDE ", part 4";
 static const char *const service_names[LEGS] = { "flight", "hotel", "car" };
 static const char *const state_names[TRIP_STATES] = { "unknown", "pending", "booked", "failed" };
 static const struct { const char *book, *forward, *undo; } names[METHODS] = {

@@ -10,7 +10,7 @@
 #include "query.h"
 #include "suspects.h"
 
-#define GUIDE "the lab's guide, part 1"
+#define GUIDE SOURCE_GUIDE ", part 1"
 #define HINT_LOG "does this request go through the controller's log, and is it evaluated when the entry is applied?"
 #define HINT_TWICE "was a retry executed again? The controller needs a session table, in its snapshots too"
 

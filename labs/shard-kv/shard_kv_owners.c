@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#define GUIDE "the lab's guide, part 3"
+#define GUIDE SOURCE_GUIDE ", part 3"
 #define HINT_HANDOFF "which configuration has each group reached, and does any still hold the shard? The old owner " \
 	"must keep it" IF_CRASH(", in snapshots too,") " and resend it until the new owner has committed this very " \
 	"transfer" IF_RETRY(". A duplicate needs an acknowledgement too") IF_LOSS(", and no step may time out")
@@ -297,7 +297,7 @@ static const char *say_execution(struct play *p, const struct op *r)
 	int shard = shard_of(r->key), group = group_of(r->node);
 	if (!before || config_for(shard_world(p), r, 0) < 0)
 		FAIL_OPS(p, OPS(r), .rule = "single ownership: only the owner serves a shard", .kind = FINDING_SAFETY,
-			.source = "the lab's guide, part 2",
+			.source = SOURCE_GUIDE ", part 2",
 			.expected = play_text(p, "error 11, since no configuration had assigned shard %d to group %d",
 				shard, group),
 			.seen = say_execution(p, r),
@@ -478,7 +478,7 @@ void need_cleanup(struct play *p)
 			play_for(p, POLL_MS);
 		else
 			FAIL_OPS(p, OPS(listed), .rule = "garbage collection: a node stores only its group's shards",
-				.kind = FINDING_LIVENESS, .source = "the lab's guide, part 4",
+				.kind = FINDING_LIVENESS, .source = SOURCE_GUIDE ", part 4",
 				.expected = play_text(p, "within %lld s, %s lists exactly the keys of group %d",
 					(long long)limit_ms / 1000,
 					play_node_name(p, node), group_of(node)),

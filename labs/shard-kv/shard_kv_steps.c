@@ -395,7 +395,7 @@ static void misdirected(struct play *p, lane_set, int64_t)
 static void retry(struct play *p, struct kv_op *o)
 {
 	static const struct wording differs = { "exactly-once semantics: an operation takes effect once",
-		"the lab's guide, part 3", "a retry of {x} (session s{0}, seq {1}) gets the original reply, {y}",
+		SOURCE_GUIDE ", part 3", "a retry of {x} (session s{0}, seq {1}) gets the original reply, {y}",
 		"{b} of group {2} executed it. After the move, {d} of group {3} replied {z}",
 		"does the session table move with the shard, with its stored replies, including errors?",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_SESSIONS_FOLLOW };

@@ -5,7 +5,7 @@
 #include "scene.h"
 #include "wording.h"
 
-#define GUIDE "the lab's guide, Contract"
+#define GUIDE SOURCE_GUIDE ", Contract"
 #define SENT "n1 sent {x} to {y} at {@a}"
 #define WRONG_HOST CLAIM_WRONG('a', "sent it to {y}")
 

@@ -11,7 +11,7 @@
 enum { AMOUNT_MAX = 1000000000 }; /* more than the bank has, and small enough to add up */
 
 static const struct wording
-	malformed = { "Message format: deposits and markers have the required fields", "the lab's guide, parts 1 and 2",
+	malformed = { "Message format: deposits and markers have the required fields", SOURCE_GUIDE ", parts 1 and 2",
 		"deposit {amount} with the amount of a transfer, or marker {id}", "{a} sent {x}",
 		"the grader reads these messages. Compare the fields with the guide", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_DEPOSITS, .subject = SUBJECT("message", "{y}", 0),
@@ -39,7 +39,7 @@ static const struct wording
 		"does {a} wait for a marker on every incoming channel? Until then, more deposits may belong to the snapshot",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_NO_EARLY_RESULT, .subject = SUBJECT("snapshot", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "completed it without {x}") } },
-	unknown_channel = { "Reply format: channel states are listed by sender", "the lab's guide, part 3",
+	unknown_channel = { "Reply format: channel states are listed by sender", SOURCE_GUIDE ", part 3",
 		"only other nodes' names as keys of \"channels\"", "{x}", "which name does {a} file a deposit under?",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_CHANNEL_STATE, .subject = SUBJECT("snapshot", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "listed an unknown sender") } },

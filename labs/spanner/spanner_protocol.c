@@ -9,7 +9,7 @@
 #define PAPER "Peng and Dabek: Percolator (2010), section 2.2"
 
 static const struct wording
-	shared_start = { "Uniqueness: no two transactions have the same start_ts", "the lab's guide, parts 2 and 4",
+	shared_start = { "Uniqueness: no two transactions have the same start_ts", SOURCE_GUIDE ", parts 2 and 4",
 		"each transaction has its own start_ts, because shards identify it by that",
 		"{a} sent prewrite with start_ts {0} at {@a}. At {@b}, {b} sent one that differs in sender, primary or value",
 		"can two nodes, or two transactions on one node, get the same timestamp? Does every lock of a transaction name "
@@ -34,7 +34,7 @@ static const struct wording
 		.lesson_rule = RULE_PROTOCOL, .subject = SUBJECT("key", "{1}", 0),
 		.claims = { CLAIM('a', "read it at {0}"), CLAIM('c', "got its prewrite"),
 			CLAIM_WRONG('b', "committed it at {3}") } },
-	asks_oracle = { "No oracle: with TrueTime, timestamps come from the node's own clock", "the lab's guide, part 4",
+	asks_oracle = { "No oracle: with TrueTime, timestamps come from the node's own clock", SOURCE_GUIDE ", part 4",
 		"no request for a timestamp, since the config has epsilon_ms", "{a} sent one to {x} at {@a}",
 		"does every timestamp, start_ts and commit_ts alike, come from {a}'s own clock?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_NO_ORACLE, .subject = SUBJECT("message", "timestamp", 0),

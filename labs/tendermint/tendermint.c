@@ -167,7 +167,7 @@ static const struct test tests[] = {
 
 	{ .id = "gossip-equivocate", .title = "n1 equivocates", .points = 10, BFT_WORKLOAD(gossip, 4), .day.at_once = 4,
 		.day.count = 6, .treason.ways = (const struct lie *const[]){ equivocating, NULL }, .treason.who = 1,
-		.phases = PHASES(
+		.treason.is_usual = true, .phases = PHASES(
 		{ "split", "n1 tells each half of the validators another value", .play = day_play },
 		{ "forged", "n1 alters the votes inside n4's gossip", .play = tendermint_play_forged_gossip,
 			.needs = EXACT_TIME }) },

@@ -64,7 +64,7 @@ static const struct wording
 		VOTED ", with {z}", "does your validator set valid_value and valid_round together at each polka for a value, "
 		"and reset them only at the next height?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_VALID_VALUE, IN_ITS_ROUND, .claims = { CLAIM('b', "locked a value"), WRONG_VOTE } },
-	not_oldest = { "Proposal: a proposer proposes its oldest waiting request", "the lab's guide, part 1",
+	not_oldest = { "Proposal: a proposer proposes its oldest waiting request", SOURCE_GUIDE ", part 1",
 		"a proposal for {z}, which arrived earlier, at {@b}", VOTED,
 		"does your validator keep its waiting requests in the order of arrival? Otherwise one can starve",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_PROPOSAL, .subject = SUBJECT("request", "{z}", 'b'),

@@ -42,7 +42,7 @@ static const struct wording
 		"a prevote and a precommit at height 3, whose messages arrived before that height and before their request",
 		BFT_NOTHING_SENT, "does your validator keep messages for later heights, and apply every rule again after a "
 		"decision, a request and its own vote?", .kind = FINDING_OTHER, .lesson_rule = RULE_PREVOTE },
-	no_oldest = { "Proposal: a proposer proposes its oldest waiting request", "the lab's guide, part 1",
+	no_oldest = { "Proposal: a proposer proposes its oldest waiting request", SOURCE_GUIDE ", part 1",
 		"a proposal for {x} at height 4", BFT_NOTHING_SENT,
 		"does your validator start the next height if a request waits, and propose the one that arrived first?",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_PROPOSAL },
@@ -62,7 +62,7 @@ static const struct wording
 		"no prevote for the proposal of round 12. n4 locked another value in round 0, and the only later polka was "
 		"for nil", BFT_SENT, "does your validator keep its lock after a polka for nil?",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_LOCK },
-	trusted_gossip = { "Authentication: messages with invalid signatures are ignored", "the lab's guide, part 4",
+	trusted_gossip = { "Authentication: messages with invalid signatures are ignored", SOURCE_GUIDE ", part 4",
 		"no reply to this request. Its precommits came in n1's gossip, with signatures for another value", BFT_SENT,
 		"does your validator verify the signature of each message inside a gossip message?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_RELAYED },
@@ -82,11 +82,11 @@ static const struct wording
 		"no prevote for n2's proposal in round 0, whose proposer is n1", BFT_SENT,
 		"does your validator check that the proposal's author is node_ids[(height - 1 + round) % n]?",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_PREVOTE },
-	forged = { "Authentication: messages with invalid signatures are ignored", "the lab's guide, Messages",
+	forged = { "Authentication: messages with invalid signatures are ignored", SOURCE_GUIDE ", Messages",
 		"no precommit: the prevotes by n2 and n3 have another key, or a signature that is incomplete or for another "
 		"message", BFT_SENT, "does your validator verify each signature with the key of the author in `by`, and "
 		"compare all 32 digits?", .kind = FINDING_SAFETY, .lesson_rule = RULE_AUTHENTICATION },
-	stalled = { "Robustness: a validator survives malformed messages", "the lab's guide, Messages",
+	stalled = { "Robustness: a validator survives malformed messages", SOURCE_GUIDE ", Messages",
 		"a reply to request {x}, after malformed messages and then valid precommits from n1 and n2", BFT_NOTHING_SENT,
 		"what did your validator do with the malformed messages? Does your validator ignore a message with a missing "
 		"or mistyped field, and go on to the next one? Does it survive extreme numbers and long strings, and keep n1's "

@@ -129,7 +129,7 @@ static int rule_of_blocking(struct play *p, bool has_restarted)
 			"termination protocol, and go on without the nodes that do not reply?", .kind = FINDING_LIVENESS,
 			.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("account", "{z}", 0),
 			.claims = { CLAIM('a', "was asked for it") } },
-		recovering = { "Liveness: a restarted participant learns the outcome", "the lab's guide, part 3",
+		recovering = { "Liveness: a restarted participant learns the outcome", SOURCE_GUIDE ", part 3",
 			"{a} finishes its transactions and answers within {0} s", "{x}. Down: {y}",
 			"is an account still locked? After a restart, does {a} keep asking all other nodes for the outcome? Does "
 			"it abort if all of them have restarted without one?", .kind = FINDING_LIVENESS,
@@ -245,7 +245,7 @@ static void need_step(struct play *p, lane_set node, const char *type)
 	const struct op *op = world_of(p)->transfer;
 	if (wait_for_step(p, node, type, RESOLVE_MS) < 0 && !play_is_partial(p) &&
 		play_supports(p, EXACT_TIME, "a crash at a step that did not come in time"))
-		FAIL_OPS(p, OPS(op), .rule = "Three phases: prepare, precommit and decide", .source = "the lab's guide, part 1",
+		FAIL_OPS(p, OPS(op), .rule = "Three phases: prepare, precommit and decide", .source = SOURCE_GUIDE ", part 1",
 			.kind = FINDING_OTHER, .expected = play_text(p, "n1 sends %s to both participants of this transfer", type),
 			.seen = play_text(p, "no such message within %d s, and %s", RESOLVE_MS / 1000, say_answer(p, op)),
 			.hint = "the grader crashes nodes when it sees these messages. Do they have the names from the guide?",

@@ -15,12 +15,12 @@
 enum { LATE_MS = 80 };
 
 static const struct wording
-	malformed = { "Message format: commit messages have the required fields", "the lab's guide, part 1",
+	malformed = { "Message format: commit messages have the required fields", SOURCE_GUIDE ", part 1",
 		"prepare {txn}, precommit {txn} or decide {txn, commit}", "{a} sent {x}: {y}",
 		"the grader reads these messages. Compare the fields with the table in the guide", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_THREE_PHASES, .subject = SUBJECT("message", "{z}", 0),
 		.claims = { CLAIM_WRONG('a', "sent it malformed") } },
-	reused_id = { "Uniqueness: a transaction ID is never reused", "the lab's guide, part 2",
+	reused_id = { "Uniqueness: a transaction ID is never reused", SOURCE_GUIDE ", part 2",
 		"a new ID after the restart",
 		"{a} sent prepare for transaction {x} at {@a}, crashed, and sent it again at {@b}",
 		"does {a} save an epoch counter, and make it part of each ID?", .kind = FINDING_SAFETY,

@@ -272,7 +272,7 @@ static void play_ratio(struct play *p)
 		sampled += r->context.sampled;
 	play_measure(p, "sampled traces", 100.0 * sampled / RATIO_REQUESTS, "%", NULL);
 	if (sampled < RATIO_MIN || sampled > RATIO_MAX)
-		FAIL(p, .rule = "Sampling rate: new traces are sampled as configured", .source = "the lab's guide, part 4",
+		FAIL(p, .rule = "Sampling rate: new traces are sampled as configured", .source = SOURCE_GUIDE ", part 4",
 			.kind = FINDING_OTHER, .expected = play_text(p, "about 25%% of %d new traces are sampled", RATIO_REQUESTS),
 			.seen = play_text(p, "%d were sampled", sampled),
 			.hint = "does the root of a new trace use sample_percent from the config?",

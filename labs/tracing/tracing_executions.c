@@ -10,7 +10,7 @@
 
 #include <stdlib.h>
 
-#define GUIDE "the lab's guide, parts 1 and 3"
+#define GUIDE SOURCE_GUIDE ", parts 1 and 3"
 
 enum { SHORTEST_MS = ATTEMPT_MS - ATTEMPT_TOLERANCE_MS, LONGEST_MS = ATTEMPT_MS + ATTEMPT_TOLERANCE_MS };
 

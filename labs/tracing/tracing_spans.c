@@ -3,7 +3,7 @@
 #include "phase.h"
 #include "wording.h"
 
-#define GUIDE "the lab's guide, part 2"
+#define GUIDE SOURCE_GUIDE ", part 2"
 
 static const struct wording
 	malformed = { "Reply format: a span has the required fields", GUIDE,
@@ -16,7 +16,7 @@ static const struct wording
 		"is each span listed once? Does a server span get its own ID? The received ID is its parent",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_SPAN_FORMAT, .subject = SUBJECT("span", "{x}", 0),
 		.claims = { CLAIM('a', "reported it for {y}"), CLAIM_WRONG('b', "reported it for {z}") } },
-	unsampled = { "Consistent sampling: an unsampled trace has no spans", "the lab's guide, part 4",
+	unsampled = { "Consistent sampling: an unsampled trace has no spans", SOURCE_GUIDE ", part 4",
 		"no spans in the trace {x}", "{a} reported a span for {y}",
 		"does {a} look at the sampled flag before it stores a span?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_UNSAMPLED, .subject = SUBJECT("trace", "{x}", 'b'),
@@ -48,11 +48,11 @@ static const struct wording
 		.lesson_rule = RULE_TIMING, .subject = SUBJECT("job", "{y}", 0),
 		.claims = { CLAIM('a', "began its {x} span"), CLAIM('b', "reached its end"),
 			CLAIM_WRONG('c', "reported {1} ms") } },
-	wrong_path = { "Critical path: the jobs that the reply waited for", "the lab's guide, part 5", "{x}", "{y}",
+	wrong_path = { "Critical path: the jobs that the reply waited for", SOURCE_GUIDE ", part 5", "{x}", "{y}",
 		"does {a} walk back from the client span that ended last, through all steps?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_CRITICAL_PATH, .subject = SUBJECT("request", "critical_path", 'a'),
 		.claims = { CLAIM_WRONG('b', "returned another path") } },
-	skewed_path = { "Critical path: the result does not depend on clock skew", "the lab's guide, part 5", "{x}", "{y}",
+	skewed_path = { "Critical path: the result does not depend on clock skew", SOURCE_GUIDE ", part 5", "{x}", "{y}",
 		"{a} returned the right path for the same spans without skew. Does it compare times from different nodes? "
 		"Their clocks differ", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_CLOCK_SKEW, .subject = SUBJECT("request", "critical_path", 'a'),

@@ -27,7 +27,7 @@ static const struct format {
 [[noreturn]] static void fail_format(struct play *p, const struct vr_message *m, const char *key, const char *what)
 {
 	static const struct wording malformed = { "Message format: VR messages have the required fields",
-		"the lab's guide", "{x} {y}", "{a} sent {z}, but {w}",
+		SOURCE_GUIDE, "{x} {y}", "{a} sent {z}, but {w}",
 		"the grader reads these messages. Compare the fields with the tables in the guide", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "sent a malformed {x}") } };

@@ -76,7 +76,7 @@ static bool has_caught_up(struct play *p, void *zxid)
 static void need_delivered(struct play *p, lane_set, int64_t)
 {
 	static const struct wording
-		unreported = { "Reports: a node reports each delivery", "the lab's guide, part 3",
+		unreported = { "Reports: a node reports each delivery", SOURCE_GUIDE ", part 3",
 			"an apply report with the zxid of each delivered transaction",
 			"clients got replies, but no node has reported one since it started",
 			"report each transaction's zxid with the SDK's apply function, on every node", .kind = FINDING_OTHER,
@@ -116,7 +116,7 @@ static const struct op *local_read(struct play *p, int node, int key)
 static void check_local_read(struct play *p, const struct op *op, int64_t value)
 {
 	static const struct wording stale = { "Correct replies: a local read returns the delivered value",
-		"the lab's guide, part 5", "{y}, since {a} has delivered the whole history", "{x}",
+		SOURCE_GUIDE ", part 5", "{y}, since {a} has delivered the whole history", "{x}",
 		"does {a} apply each delivered transaction to its own map, once and in order, "
 		"and answer local_read from that map?" IF_RESTART(" Does it rebuild the map after a restart?"),
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_LOCAL_READS };
@@ -150,7 +150,7 @@ static void need_local_reads(struct play *p, lane_set nodes, int64_t n)
 static void need_restored(struct play *p, lane_set node, int64_t)
 {
 	static const struct wording forgotten = { "Liveness: a restarted node delivers its history again",
-		"the lab's guide, part 5", "a local read returns {0} within {1} s of the restart, without further writes",
+		SOURCE_GUIDE ", part 5", "a local read returns {0} within {1} s of the restart, without further writes",
 		"{x}", "does {a} rebuild its map after a restart, from its saved history or from the leader?",
 		.kind = FINDING_LIVENESS, .lesson_rule = RULE_OBSERVERS_DELIVER };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
@@ -378,8 +378,8 @@ static void begin_store(struct play *p)
 	kv->cas_hint = "does the leader execute each request on a state that includes all earlier proposals, even the "
 		"outstanding ones?";
 	kv->sources = (struct kv_sources){ .progress = ZAB_PAPER "phase 3 (broadcast)",
-		.durability = ZAB_PAPER "phase 2 (synchronization)", .exactly_once = "the lab's guide, part 3",
-		.fresh_reads = "the lab's guide, part 3" };
+		.durability = ZAB_PAPER "phase 2 (synchronization)", .exactly_once = SOURCE_GUIDE ", part 3",
+		.fresh_reads = SOURCE_GUIDE ", part 3" };
 }
 
 static void play_store(struct play *p)

@@ -16,7 +16,7 @@
 /* The leader that a node names; -1: it is looking. */
 static int named_leader(struct play *p, int node)
 {
-	static const struct wording unknown = { "Reply format: get_leader_ok names a node", "the lab's guide, part 1",
+	static const struct wording unknown = { "Reply format: get_leader_ok names a node", SOURCE_GUIDE ", part 1",
 		"the name of a node in \"leader\", or error 11", "{x}",
 		"does {a} reply with its leader's name, such as \"n3\"?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_ELECTION, .subject = SUBJECT("request", "get_leader", 'a'),
@@ -52,7 +52,7 @@ static const char *why_undecided(lane_set named, lane_set connected, lane_set lo
 lane_set zab_elected(struct play *p)
 {
 	static const struct wording undecided = { "Liveness: a connected quorum elects one leader",
-		"the lab's guide, part 1",
+		SOURCE_GUIDE ", part 1",
 		"within {0} s, {x} all name the same one of them, and a node without a quorum names no leader", "{y}",
 		"follow the vote messages. Does a node adopt a better vote, and resend its own?", .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_ELECTION };
@@ -267,12 +267,12 @@ static void repeat_epoch_after_restart(struct play *p, lane_set, int64_t)
 static void need_stable(struct play *p, lane_set, int64_t)
 {
 	enum { IDLE_MS = 1500 };
-	static const struct wording unstable = { "Liveness: a connected leader stays in office", "the lab's guide, part 1",
+	static const struct wording unstable = { "Liveness: a connected leader stays in office", SOURCE_GUIDE ", part 1",
 		"no new epoch while no node fails and no message is lost", "{a} proposed another epoch at {@a}",
 		"do the followers answer each ping, and does the leader extend its deadline when a quorum has answered?",
 		.kind = FINDING_LIVENESS, .lesson_rule = RULE_STABILITY, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "proposed a new epoch") } };
-	static const struct wording voting = { "Liveness: a node votes only while it is looking", "the lab's guide, part 1",
+	static const struct wording voting = { "Liveness: a node votes only while it is looking", SOURCE_GUIDE ", part 1",
 		"no vote while the leader is connected and nothing fails", "{a} sent one at {@a}",
 		"does {a} stop resending its vote once it follows or leads? Does the leader ping every node?",
 		.kind = FINDING_LIVENESS, .lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
@@ -305,7 +305,7 @@ static void need_no_answering_vote(struct play *p, lane_set, int64_t)
 {
 	enum { VOTING_MS = 300 };
 	static const struct wording answering = { "Election: a node votes only while it is looking",
-		"the lab's guide, part 1", "no vote from a node that follows or leads",
+		SOURCE_GUIDE ", part 1", "no vote from a node that follows or leads",
 		"{a} sent a vote at {@a}, while it named {x} as its leader",
 		"does {a} ignore votes while it has a leader? In this lab, a returning node learns the leader from its pings",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),

@@ -19,7 +19,7 @@
 	"Can a delayed new_leader shorten its history?"
 
 static const struct wording
-	malformed = { "Message format: Zab messages have the required fields", "the lab's guide",
+	malformed = { "Message format: Zab messages have the required fields", SOURCE_GUIDE,
 		"{x}", "{a} sent {y}: {z}", "the grader reads this message. Compare its fields with the table in the guide",
 		.kind = FINDING_OTHER, .lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "sent a malformed message") } },
@@ -28,7 +28,7 @@ static const struct wording
 		"does {a} look for its own name in the config's \"observers\"?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_OBSERVERS_NEVER_LEAD, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "acted as a voter") } },
-	stale_vote = { "Safety: a node votes for a history at least as recent as its own", "the lab's guide, parts 1 and 4",
+	stale_vote = { "Safety: a node votes for a history at least as recent as its own", SOURCE_GUIDE ", parts 1 and 4",
 		"a vote for {x} or later, which {a} held at {@a}", "{a} voted for {y} at {@b}{z}",
 		"does {a} compare votes by current epoch first, then by last zxid, and only then by node?",
 		.kind = FINDING_SAFETY, .lesson_rule = RULE_RECENT_VOTES, .subject = SUBJECT("zxid", "{1}", 0),

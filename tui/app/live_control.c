@@ -498,17 +498,19 @@ static bool report_start(struct live_control *c)
 	struct dash *d = c->dash;
 	int64_t ms = (clock_ns() - c->starting_since_ns) / NS_PER_MS;
 	bool containers = strcmp(source_meta(d->source, STORE_FABRIC), "docker") == 0 && source_count(d->source) == 0;
-	bool line_is_free = d->prompt == PROMPT_NONE && (!*d->message || strncmp(d->message, "Starting ", 9) == 0);
+	bool line_is_free = d->prompt == PROMPT_NONE && (!*d->message || d->message_is_progress);
 	char before[sizeof d->message];
 	memcpy(before, d->message, sizeof before);
 	if (source_reached_ns(d->source) >= 0)
 		c->starting_since_ns = 0;
 	bool is_reference = strstr(source_meta(d->source, STORE_OPTIONS), "\"reference\":true");
-	if (line_is_free && !c->starting_since_ns)
+	if (line_is_free && !c->starting_since_ns) {
 		dash_say(d, false, "%s%s", is_reference ? "The nodes run the lab's reference solution. " : "",
 			d->live_sim && !d->narration.say && !c->serve_words ? "Virtual time is paused. Space runs it." : "");
-	else if (line_is_free && ms >= QUIET_START_MS)
+	} else if (line_is_free && ms >= QUIET_START_MS) {
 		dash_say(d, false, "Starting the %s: %lld s", containers ? "containers" : "nodes", (long long)ms / 1000);
+		d->message_is_progress = true;
+	}
 	return strcmp(before, d->message) != 0;
 }
 

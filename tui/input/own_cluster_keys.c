@@ -39,6 +39,7 @@ void own_cluster_key_start(struct dash *d, const char *)
 	add_option(words, &n, "--latency", x->latency);
 	add_option(words, &n, "--set", x->settings);
 	dash_say(d, false, "Starting your cluster...");
+	d->message_is_progress = true;
 	if (!d->verbs.start || d->verbs.start(d->verbs.ctx, (char *const *)(uintptr_t)words, &e) != 0) {
 		dash_say(d, true, "Your cluster did not start: %s. Press t to see why.", e.text);
 	} else {

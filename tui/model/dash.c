@@ -73,6 +73,7 @@ void dash_say(struct dash *d, bool bad, const char *fmt, ...)
 	buf_done(&text);
 	d->message_bad = bad;
 	d->message_is_echo = false;
+	d->message_is_progress = false;
 }
 
 /* What was looked for in one run is not what one looks for in the next. */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "docker/shaping.h"
 #include "export/plot.h"
 #include "scenario/run_command.h"
 #include "trace/call_origin.h"
@@ -160,11 +161,7 @@ int survey_clients_at(const struct survey *s, struct source *source, uint64_t se
 /* They have periods of their own. */
 static bool is_cut_or_heal(const struct event *e)
 {
-	static const char *const words[] = { "cut ", "uncut ", "heal" };
-	for (size_t i = 0; e->kind == EVENT_FAULT && i < ARRAY_LEN(words); i++)
-		if (e->text.n >= strlen(words[i]) && memcmp(e->text.s, words[i], strlen(words[i])) == 0)
-			return true;
-	return false;
+	return e->kind == EVENT_FAULT && (e->arg == FAULT_CUT || e->arg == FAULT_UNCUT || e->arg == FAULT_HEAL);
 }
 
 static bool is_mark(const struct event *e)
@@ -213,7 +210,7 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 	if (event_is_announcement(e))
 		note_announcement(s, e);
 	note_load(s, e);
-	s->lacks_netem |= e->kind == EVENT_NOTE && e->text.n && memmem(e->text.s, e->text.n, "(no netem", 9);
+	s->lacks_netem |= e->kind == EVENT_NOTE && shaping_status_lacks_netem(e->text);
 }
 
 static void keep_key(struct survey *s)

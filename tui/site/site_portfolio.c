@@ -120,15 +120,13 @@ static void add_prose(struct buf *b, const char *at, const char *end)
 	}
 }
 
-/* A rule ends with "Tests: `a`, `b`.", and is listed if one of those has run completely. A storm's runs differ in
- * their faults and in the rules that they check, so a storm's faults are not attributed to any rule. */
+/* A rule is listed if one of its tests has run completely. A storm's runs differ in their faults and in the rules that
+ * they check, so a storm's faults are not attributed to any rule. */
 static void add_rule(struct buf *b, const struct portfolio *p, const struct lab_report *r,
 	const struct lesson_rule *rule, const char *text)
 {
 	bool is_assumed = lesson_rule_is_assumption(rule);
-	const char *end = text + strlen(text);
-	for (const char *at = text; !is_assumed && (at = strstr(at, "Test")); at++)
-		end = at;
+	const char *end = lesson_rule_test_list(text);
 	struct buf tests = BUF_EMPTY;
 	for (const struct test_report *t = r->tests; t < r->tests + r->n; t++) {
 		if (!is_complete(t) || !strstr(end, arena_printf(&p->site->arena, "`%s`", t->test->id)))

@@ -18,7 +18,7 @@ static struct kv_op *put(struct play *p, struct kv_client *c, struct kv_op *o, i
 static void need_value(struct play *p, const struct kv_op *write, int64_t previous)
 {
 	static const struct wording altered = { "Correct replies: a read returns any integer that was written",
-		"the lab's guide", "a client stores {0}, and the next read returns it", "{x}",
+		SOURCE_GUIDE, "a client stores {0}, and the next read returns it", "{x}",
 		"values can be 0, negative or beyond 32 bits. Does 0 count as a missing value anywhere? Is the number stored "
 		"and compared whole?", .kind = FINDING_SAFETY,
 		.property = PROPERTY_LINEARIZABILITY };

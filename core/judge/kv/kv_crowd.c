@@ -72,7 +72,7 @@ struct kv_crowd *kv_crowd_write(struct play *p)
 static void need_written(struct play *p, const struct kv_op *write, const struct kv_op *read)
 {
 	static const struct wording missing = { "Linearizability: a read returns the last acknowledged write",
-		"the lab's guide", "{0} for key {1}, which was last written at {@a}", "{x}",
+		SOURCE_GUIDE, "{0} for key {1}, which was last written at {@a}", "{x}",
 		"what did this node do with the request? This phase has {2} keys, some of them prefixes of others, and {3} "
 		"concurrent requests. Does a table, a batch or a transfer of the log have a fixed size? Are keys compared "
 		"whole?", .kind = FINDING_SAFETY,
@@ -92,7 +92,7 @@ static void need_written(struct play *p, const struct kv_op *write, const struct
 	const struct op *last)
 {
 	static const struct wording repeated = { "Exactly-once semantics: an operation takes effect once",
-		"the lab's guide",
+		SOURCE_GUIDE,
 		"a retry of {x} (session s{0}) gets the reply that it got at {@a}, and changes nothing", "{y}",
 		"what did this node's session table hold for the retry? {1} other sessions were used in between. Does every "
 		"node keep every session's last seq and result, however many sessions there are?", .kind = FINDING_SAFETY,

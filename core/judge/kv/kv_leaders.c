@@ -27,7 +27,7 @@ static void reconnect(struct play *p)
 static void ask_old_leader(struct play *p, lane_set old, const struct kv_op *before, const struct kv_op *newer)
 {
 	static const struct wording outdated = { "Linearizability: a replaced leader answers nothing from its own state",
-		"the lab's guide", "{x}, since {a} acknowledged the write of {0} to key {1} at {@a}",
+		SOURCE_GUIDE, "{x}, since {a} acknowledged the write of {0} to key {1} at {@a}",
 		"{b} received {y} while it could reach no other node, and replied {z}",
 		"this request would change nothing in the outdated state of {b}. Does {b} answer such a request without "
 		"replicating it? A refused cas and a write of the current value need a majority too", .kind = FINDING_SAFETY,
@@ -111,7 +111,7 @@ static void retry_at(struct play *p, struct kv_client *c, struct kv_op *o, lane_
 static void need_still_there(struct play *p, const struct kv_op *write, const struct kv_op *read)
 {
 	static const struct wording vanished = { "Linearizability: a value that was read does not disappear",
-		"the lab's guide", "{0} for key {1}, since {b} returned that at {@b}",
+		SOURCE_GUIDE, "{0} for key {1}, since {b} returned that at {@b}",
 		"{a} received that write at {@a}, as an isolated leader. {x}",
 		"is this write in the log of a majority? If not, {b} has served it from state that it kept from an earlier "
 		"leadership. What does a node clear when it stops leading, or when its log is truncated?",

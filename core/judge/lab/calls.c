@@ -153,42 +153,63 @@ static const char *say_json(struct play *p, const json_t *value)
 	return text;
 }
 
+/* The first key of a body that is missing, or whose value lacks its type. */
+struct misfit {
+	const char *text;   /* NULL: there is none */
+	const char *key;    /* points into the call's declaration */
+	const char *lacked; /* the type that the value's innermost wrong part lacks, from `types`; NULL: it is missing */
+};
+
 /* Names the innermost part of a value that lacks its type: "words"["ada"] contains "12", which is not an integer. */
-static const char *say_wrong_type(struct play *p, const char *path, struct slice type, const json_t *value)
+static const char *say_wrong_type(struct play *p, const char *path, struct slice type, const json_t *value,
+	struct misfit *m)
 {
-	for (size_t i = 0; type.s[0] == '[' && i < json_array_size(value); i++)
-		if (!call_fits(inner(type), json_array_get(value, i)))
-			return strchr("[{", type.s[1]) ?
-				say_wrong_type(p, play_text(p, "%s[%zu]", path, i), inner(type), json_array_get(value, i)) :
-				play_text(p, "%s contains %s, which is not %s", path, say_json(p, json_array_get(value, i)),
-					types[type_row(inner(type))].words);
+	for (size_t i = 0; type.s[0] == '[' && i < json_array_size(value); i++) {
+		const json_t *item = json_array_get(value, i);
+		if (call_fits(inner(type), item))
+			continue;
+		if (strchr("[{", type.s[1]))
+			return say_wrong_type(p, play_text(p, "%s[%zu]", path, i), inner(type), item, m);
+		m->lacked = types[type_row(inner(type))].words;
+		return play_text(p, "%s contains %s, which is not %s", path, say_json(p, item), m->lacked);
+	}
 	void *at = type.s[0] == '{' ? json_object_iter((json_t *)(uintptr_t)value) : NULL;
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)value, at)) {
 		if (call_fits(inner(type), json_object_iter_value(at)))
 			continue;
 		const char *name = play_quote(p, slice_of(json_object_iter_key(at)));
-		return say_wrong_type(p, play_text(p, "%s[\"%s\"]", path, name), inner(type), json_object_iter_value(at));
+		return say_wrong_type(p, play_text(p, "%s[\"%s\"]", path, name), inner(type), json_object_iter_value(at), m);
 	}
-	return play_text(p, "%s is not %s", path, types[type_row(type)].words);
+	m->lacked = types[type_row(type)].words;
+	return play_text(p, "%s is not %s", path, m->lacked);
 }
 
-static const char *say_misfit(struct play *p, const struct call_key *key, struct slice value)
+static struct misfit find_misfit(struct play *p, const char *text, struct slice body)
 {
-	const char *name = play_text(p, "\"%.*s\"", SLICE_ARG(key->name));
-	if (!value.s)
-		return play_text(p, "the key %s is missing (expected %s)", name, types[type_row(key->type)].words);
-	return say_wrong_type(p, name, key->type, play_json(p, value));
+	struct call_key key;
+	struct misfit m = {};
+	while (!m.text && call_key_next(&text, &key)) {
+		struct slice value = json_member(body, play_text(p, "%.*s", SLICE_ARG(key.name)));
+		bool is_left_out = key.may_lack && (!value.s || slice_is(value, "null"));
+		if (is_left_out || text_fits(p, key.type, value))
+			continue;
+		const char *name = play_text(p, "\"%.*s\"", SLICE_ARG(key.name));
+		m.key = key.name.s;
+		m.text = value.s ? say_wrong_type(p, name, key.type, play_json(p, value), &m) :
+			play_text(p, "the key %s is missing (expected %s)", name, types[type_row(key.type)].words);
+	}
+	return m;
 }
 
 const char *call_misfit(struct play *p, const char *text, struct slice body)
 {
-	struct call_key key;
-	while (call_key_next(&text, &key)) {
-		struct slice value = json_member(body, play_text(p, "%.*s", SLICE_ARG(key.name)));
-		if ((!key.may_lack || (value.s && !slice_is(value, "null"))) && !text_fits(p, key.type, value))
-			return say_misfit(p, &key, value);
-	}
-	return NULL;
+	return find_misfit(p, text, body).text;
+}
+
+bool call_misfits_alike(struct play *p, const char *text, struct slice body, struct slice other)
+{
+	struct misfit a = find_misfit(p, text, body), b = find_misfit(p, text, other);
+	return a.lacked && a.lacked == b.lacked && a.key == b.key;
 }
 
 /* --- garbage --- */

@@ -3,6 +3,7 @@
 #include "judge/play/costs.h"
 #include "judge/play/day.h"
 #include "judge/play/faults/swarm.h"
+#include "judge/play/run.h"
 #include "judge/rules/inject.h"
 
 enum { STEP_MS = 30, REACT_MS = 150, EXPECT_MS = 3000, REQUEST_MS = 30000, DRAIN_MS = 500, IDLE_MS = 1500 };
@@ -119,10 +120,10 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 	/* On a loaded machine, timeouts expire without a fault, so an excess proves nothing. */
 	bool is_bounded = (busy <= most && !idle) || play_supports(p, EXACT_TIME, "the limits on messages");
 	uint64_t excess = first_message_beyond(p, (struct counted_messages){ 0 }, most * requests + backlog);
-	need_within_limit(p, excess, "messages per request", busy, is_bounded ? most : 0, "", hint);
+	need_within_limit(p, excess, MEASURE_PROTOCOL_MESSAGES, busy, is_bounded ? most : 0, "", hint);
 	uint64_t first = first_message_beyond(p, (struct counted_messages){ idle_from, .from = EVERY_SENDER }, 0);
 	if (idle && is_bounded)
-		FAIL(p, .rule = "Quiescence: replicas are silent while no request waits", .source = "the lab's guide",
+		FAIL(p, .rule = "Quiescence: replicas are silent while no request waits", .source = SOURCE_GUIDE,
 			.expected = "no messages from 500 ms after the last reply", .kind = FINDING_COST,
 			.seen = play_text(p, "the replicas sent %llu messages in the next 1.5 s", (unsigned long long)idle),
 			.hint = "what triggers these messages? Does a timer keep running after the last waiting request has been "

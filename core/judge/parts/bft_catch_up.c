@@ -6,12 +6,12 @@
 #include "judge/rules/inject.h"
 
 static const struct wording no_reply = { "Liveness: every correct replica executes each request",
-	"the lab's guide, part 4", "a reply from n3 to request {x}, which was decided at n4 while n3 was cut off",
+	SOURCE_GUIDE ", part 4", "a reply from n3 to request {x}, which was decided at n4 while n3 was cut off",
 	"none within 30 s after the partition had healed at {@a}. Only n4 could help: n2 was silent, and the Byzantine n1 "
 	"sent at most altered copies of n4's messages", NULL, .kind = FINDING_LIVENESS,
 	.property = "catching up", .subject = SUBJECT("request", "{x}", 0) };
 static const struct wording believed_copy = { "Agreement: correct replicas execute the same requests in the same order",
-	"the lab's guide, part 4", "request {x} as number 1, as decided at n4",
+	SOURCE_GUIDE ", part 4", "request {x} as number 1, as decided at n4",
 	"n3 executed {y} first, and replied at {@a}. At {@b}, the Byzantine n1 had sent it a copy of n4's `{z}` message in "
 	"which these two values were swapped", NULL, .kind = FINDING_SAFETY,
 	.property = "verified catching up", .subject = SUBJECT("request", "{y}", 0),

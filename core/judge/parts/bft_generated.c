@@ -6,18 +6,18 @@
 enum { FIRST_VOTE_MS = 3000, FINISH_MS = 100 };
 
 static const struct wording
-	no_vote = { "Voting: a replica votes for a valid first proposal", "the lab's guide, part 1",
+	no_vote = { "Voting: a replica votes for a valid first proposal", SOURCE_GUIDE ", part 1",
 		"a {x} from n4, which holds the request and a valid proposal for it",
 		"n4 sent none within 3 s of the proposal, which was sent at {@a}",
 		"does your replica vote without having heard from the other replicas?",
 		.kind = FINDING_OTHER, .property = "first vote" },
-	executed_twice = { "Exactly-once semantics: a request is executed once", "the lab's guide, Contract",
+	executed_twice = { "Exactly-once semantics: a request is executed once", SOURCE_GUIDE ", Contract",
 		"request {x} is executed at only one sequence number",
 		"{a} executed it at sequence number {1} ({@b}), and again at {0} ({@a})",
 		"a Byzantine replica can propose a request twice. Does your replica skip one that it has executed?",
 		.kind = FINDING_SAFETY, .property = "exactly-once semantics", .subject = SUBJECT("request", "{x}", 0),
 		.claims = { CLAIM('b', "executed it as {1}"), CLAIM_WRONG('a', "executed it as {0}") } },
-	wrong_sum = { "Correct replies: the sum reflects all earlier requests", "the lab's guide, Contract",
+	wrong_sum = { "Correct replies: the sum reflects all earlier requests", SOURCE_GUIDE ", Contract",
 		"the sum is {1} at sequence number {0}, given the requests that {a} has answered",
 		"{a} replied with the sum {2} at {@a}",
 		"did {a} skip a request, execute one twice, or execute requests out of order?", .kind = FINDING_SAFETY,

@@ -400,7 +400,7 @@ static const struct wording
 		"before granting a vote, does {a} check whether it has already voted in this term?", .kind = FINDING_SAFETY,
 		.property = "one vote per term", .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM('a', "voted for {x}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "voted for {y}") } },
-	untold_vote = { "Reporting: every granted vote is reported", "the lab's guide, Reports",
+	untold_vote = { "Reporting: every granted vote is reported", SOURCE_GUIDE ", Reports",
 		"{a} reports \"vote\":\"{x}\" for term {0} in the handler that grants the vote",
 		"{a} granted its vote to {x} in term {0} at {@a}, but reported no vote in that term",
 		"does {a} record and report its vote? It needs the record to reject other candidates in the same term",

@@ -189,14 +189,7 @@ void need_answers(struct play *p, unsigned percent)
 	fail_silence(p, first, expected);
 }
 
-/* The same key lacks the same type, in any of its members. `other` may be NULL. */
-static bool is_same_misfit(const char *misfit, const char *other)
-{
-	const char *type = strstr(misfit, " is not "), *other_type = other ? strstr(other, " is not ") : NULL;
-	return type && other_type && strcmp(type, other_type) == 0 && strncmp(misfit, other, strcspn(misfit, "[ ")) == 0;
-}
-
-static const char *hint_for_misfit(struct play *p, const struct op *op, const struct call *c, const char *misfit)
+static const char *hint_for_misfit(struct play *p, const struct op *op, const struct call *c)
 {
 	if (suspect_malformed(p, lane_bit(op->node), 1, op->return_seq))
 		return "where do the fields of this reply come from? This node received malformed messages earlier. Did a "
@@ -204,7 +197,7 @@ static const char *hint_for_misfit(struct play *p, const struct op *op, const st
 	for (uint64_t seq = op->return_seq; seq > op->call_seq; seq--) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		bool is_input = e->kind == EVENT_RECV && e->dst == op->node;
-		if (is_input && is_same_misfit(misfit, call_misfit(p, c->answer, trace_body(play_trace(p), e))))
+		if (is_input && call_misfits_alike(p, c->answer, op->answer, trace_body(play_trace(p), e)))
 			return play_text(p, "%s, with such a value in it. Where does that value come from?",
 				hint_cite(p, seq));
 	}
@@ -218,7 +211,7 @@ void need_keys(struct play *p, const struct op *op)
 	if (misfit)
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "%.*s has the required fields", SLICE_ARG(call_name(c->answer))),
 			.expected = c->answer, .seen = play_text(p, "%s, in %s", misfit, play_quote(p, op->answer)),
-			.kind = FINDING_OTHER, .hint = hint_for_misfit(p, op, c, misfit),
+			.kind = FINDING_OTHER, .hint = hint_for_misfit(p, op, c),
 			.property = "reply format", .subject = SUBJECT("request", op->f, op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq, "sent a malformed reply") });
 }

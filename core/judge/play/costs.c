@@ -21,7 +21,7 @@ struct costs {
 	int64_t from_ns, to_ns;
 };
 
-static const char rule[] = "messages between nodes per request";
+static const char rule[] = MEASURE_SERVER_MESSAGES;
 
 /* --- the same message twice --- */
 

@@ -81,10 +81,17 @@ bool message_is_empty(const struct play *p, const struct event *e)
 	return !trace_request(play_trace(p), e);
 }
 
+#define RULE_CITATION "(rule "
+
+bool notice_names_rule(const char *notice)
+{
+	return strstr(notice, RULE_CITATION);
+}
+
 const char *with_rule(struct play *p, const char *what, const char *property)
 {
 	for (const struct property_rule *row = play_lab(p)->rules; row && row->property; row++)
 		if (strcmp(row->property, property) == 0)
-			return play_text(p, "%s (rule %d)", what, row->lesson_rule);
+			return play_text(p, "%s " RULE_CITATION "%d)", what, row->lesson_rule);
 	return what;
 }

@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/compare.h"
 #include "judge/search/byzantine.h"
 #include "docker/compose_project.h"
 #include "trace/store/db_file.h"
@@ -455,10 +456,15 @@ static void start_all(struct play *p)
 	play_ready(p);
 	p->t0_ns = play_now(p);
 	if (p->ops == &fabric_twins)
-		play_note(p, "Byzantine fault: %s runs as two processes with one key, twin A and twin B",
+		play_note(p, BYZANTINE_NODES_NOTE "%s runs as two processes with one key, twin A and twin B",
 			say_nodes(p, play_traitors(p)));
 	else if (play_traitors(p))
-		play_note(p, "Byzantine fault: dlab alters the messages of %s", say_nodes(p, play_traitors(p)));
+		play_note(p, BYZANTINE_NODES_NOTE "dlab alters the messages of %s", say_nodes(p, play_traitors(p)));
+}
+
+bool event_names_byzantine_nodes(const struct event *e)
+{
+	return e->kind == EVENT_NOTE && slice_starts_with(e->text, BYZANTINE_NODES_NOTE);
 }
 
 static void play_and_check(struct play *p)

@@ -406,7 +406,7 @@ void ledger_need_all_replies(struct play *p, int64_t limit_ms, const char *hint)
 		!play_supports(p, EXACT_TIME, "a reply from every correct replica"))
 		return;
 	struct finding f = { .kind = FINDING_LIVENESS, .rule = "Liveness: every correct replica executes each request",
-		.source = "the lab's guide, Contract", .nodes = r.missing, .hint = hint,
+		.source = SOURCE_GUIDE ", Contract", .nodes = r.missing, .hint = hint,
 		.expected = play_text(p, "a reply to the last request, %s, from every correct replica",
 			play_quote(p, op->request)),
 		.seen = play_text(p, "none from %s, %lld s after it had succeeded", say_nodes(p, r.missing),

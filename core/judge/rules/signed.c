@@ -63,7 +63,7 @@ static void need_signature(struct play *p, const struct event *e)
 	if (expected && *field_text(p, e, "sig"))
 		need_signed_fields(p, e);
 	if (expected)
-		FAIL(p, .rule = "Authentication: messages between replicas are signed", .source = "the lab's guide, Messages",
+		FAIL(p, .rule = "Authentication: messages between replicas are signed", .source = SOURCE_GUIDE ", Messages",
 			.kind = FINDING_OTHER, .expected = expected,
 			.seen = play_text(p, "%s sent %s", name, play_quote(p, e->text)),
 			.hint = "print the string that your replica signs and compare it with the expected one. Also check that it "
@@ -88,7 +88,7 @@ static const struct event *next_sent(struct play *p, uint64_t from, const char *
 void need_sent(struct play *p, const char *type)
 {
 	if (!next_sent(p, 1, type))
-		FAIL(p, .rule = play_text(p, "Protocol: replicas send %s", type), .source = "the lab's guide, Messages",
+		FAIL(p, .rule = play_text(p, "Protocol: replicas send %s", type), .source = SOURCE_GUIDE ", Messages",
 			.expected = play_text(p, "%s messages between replicas, in the format given in the guide", type), .seen =
 				"no replica sent one", .kind = FINDING_OTHER,
 			.hint = "check which replica should send this message, and what should trigger it",

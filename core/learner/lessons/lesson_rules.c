@@ -96,6 +96,14 @@ json_t *lesson_rules_as_text(struct slice source)
 	return texts;
 }
 
+const char *lesson_rule_test_list(const char *text)
+{
+	const char *list = strstr(text, "Tests: `");
+	if (!list)
+		list = strstr(text, "Test: `");
+	return list ? list : text + strlen(text);
+}
+
 bool lesson_rule_is_assumption(const struct lesson_rule *rule)
 {
 	return slice_starts_with(rule->title, "Assumption") || slice_starts_with(rule->title, "Fault model");

@@ -84,8 +84,9 @@ static void other_build(struct student_case *c)
 	if (!key)
 		return;
 	const char *build = build_of(c->in->counted);
+	c->other_build = !c->other_build || strcmp(c->other_build, build) == 0 ? build : "other builds";
 	c->problem = format(c, "different builds may give the same code different scores. Other work was graded "
-		"by %s, but these by %s", c->build, !c->problem || strstr(c->problem, build) ? build : "other builds");
+		"by %s, but these by %s", c->build, c->other_build);
 	note_key(c, key, NULL);
 }
 

@@ -24,6 +24,7 @@ struct student_case {
 
 	json_t *found; /* maps the key of each doubt's confirmation to the detail after the student's name, or to null */
 	const char *problem; /* for the instructor, if it can say more than the rule's; or NULL */
+	const char *other_build; /* the one that graded all doubtful work so far, or "other builds"; or NULL */
 	json_t *runs;  /* as keys: the runs that may have read a wrong download; or NULL */
 	enum export_confirmation needed;
 };

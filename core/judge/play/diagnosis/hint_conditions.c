@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/compare.h"
+#include "judge/lab/need_field.h"
 #include "judge/play/kit.h"
 #include "judge/play/past.h"
 #include "judge/play/play.h"
@@ -234,7 +235,7 @@ void hint_withhold_if_unchecked(struct play *p)
 {
 	const json_t *skipped = json_get(p->result->phase_log, "skipped");
 	for (size_t i = 0; i < json_array_size(skipped); i++)
-		if (strstr(json_text(json_array_get(skipped, i), "what"), "(rule "))
+		if (notice_names_rule(json_text(json_array_get(skipped, i), "what")))
 			advice_withhold_guess(p->result->explanation);
 }
 

@@ -117,6 +117,13 @@ static const char *say_late(struct play *p, const struct extra_replies *r)
 		say_duration_ms(p, r->op->timeout_ms));
 }
 
+#define ALREADY_ANSWERED "already had a reply"
+
+bool warning_is_about_second_reply(const struct warning *w)
+{
+	return strstr(w->text, ALREADY_ANSWERED);
+}
+
 static const char *say_repeated(struct play *p, const struct extra_replies *r)
 {
 	return play_text(p, "answered %s again at %s: %s " ALREADY_ANSWERED " to msg_id %lld from %s", r->op->f,

@@ -4,11 +4,11 @@
 
 #include "judge/play/play.h"
 
-#define ALREADY_ANSWERED "already had a reply" /* only a warning about second replies says this */
-
 /* Replaces the result's WARNING_EXTRA_REPLY with one warning for replies after the client's deadline, and one for
  * second replies. Each describes its first case. A failed storm, which records no such warning, gets the second. */
 void late_replies_explain(struct play *);
+/* Tells those two warnings apart. A stored result gives both the same kind. */
+bool warning_is_about_second_reply(const struct warning *);
 
 /* The first reply to an operation that ended without one; or NULL. */
 const struct event *late_reply_to(const struct play *, const struct op *);

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/compare.h"
 #include "judge/lab/phase.h"
 #include "judge/play/diagnosis/hint_conditions.h"
 #include "judge/play/play.h"
@@ -136,7 +137,16 @@ void play_note_files(struct play *p, enum note_type type, int node, const char *
 		.dst = LANE_NONE, .text = slice_of(text) });
 }
 
+/* A run file has only the text of these notes, so the functions below read it back. */
 #define TRUNCATED "crashed right after it had truncated"
+#define CHANGED_FROM ", from "
+#define CHANGED_TO " to "
+
+void play_note_overwrite(struct play *p, int node, const char *what, struct slice old, struct slice replacement)
+{
+	play_note_files(p, NOTE_OVERWRITTEN, node,
+		play_text(p, "%s" CHANGED_FROM "%.*s" CHANGED_TO "%.*s", what, SLICE_ARG(old), SLICE_ARG(replacement)));
+}
 
 void play_note_truncation(struct play *p, int node, const char *file)
 {
@@ -155,7 +165,7 @@ bool stored_data_repeat_damage(const char *folder, struct slice note)
 	char *text = xasprintf("%.*s", SLICE_ARG(note)), old[256] = "", replacement[256] = "";
 	bool is_truncation = sscanf(text, "%*s " TRUNCATED " %255[^,]", old) == 1;
 	bool is_overwrite = !is_truncation && strrchr(text, ',') &&
-		sscanf(strrchr(text, ','), ", from %255s to %255s", old, replacement) == 2 &&
+		sscanf(strrchr(text, ','), CHANGED_FROM "%255s" CHANGED_TO "%255s", old, replacement) == 2 &&
 		strlen(old) == strlen(replacement);
 	struct overwrite o = { slice_of(old), slice_of(replacement), 0 };
 	if (is_truncation || is_overwrite)
@@ -169,8 +179,7 @@ const char *hint_for_interrupted_save(struct play *p, int node, uint64_t after, 
 {
 	for (uint64_t seq = until; seq > after; seq--) {
 		const struct event *e = trace_at(p->trace, seq);
-		if (e->kind == EVENT_NOTE && e->arg == NOTE_OVERWRITTEN && e->why == node &&
-			memmem(e->text.s, e->text.n, TRUNCATED, strlen(TRUNCATED)))
+		if (event_is_note(e, NOTE_OVERWRITTEN) && e->why == node && slice_find(e->text, TRUNCATED))
 			return hint_diagnosis(p, seq, 0, play_text(p, "%s rewrites a file in place, and the crash left it empty. "
 				"Does it write a new file, and rename that over the old one?", play_node_name(p, node)));
 		if (e->kind == EVENT_KILL && e->arg == FAULT_WRITECRASH && e->src == node)

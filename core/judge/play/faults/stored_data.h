@@ -12,9 +12,10 @@
  * followed. The node must be down or, on sim, between two steps. Returns the number of occurrences, or -1 if the folder
  * cannot be read. */
 int play_overwrite_stored(struct play *, int node, struct slice old, struct slice replacement);
-/* A note about a change to the node's files. After overwriting, write one of type NOTE_OVERWRITTEN that ends with
- * ", from OLD to NEW", so that `dlab debug` can repeat the change. The text must live in the run's arena. */
+/* A note about a change to the node's files. The text must live in the run's arena. */
 void play_note_files(struct play *, enum note_type, int node, const char *text);
+/* Call it after play_overwrite_stored, so that `dlab debug` can repeat the change. `what` begins the note. */
+void play_note_overwrite(struct play *, int node, const char *what, struct slice old, struct slice replacement);
 /* Notes that the node's last crash has left this file empty, between its truncation and the write. */
 void play_note_truncation(struct play *, int node, const char *file);
 /* Changes the files in a data folder as a note of type NOTE_OVERWRITTEN describes. False if it has changed none. */

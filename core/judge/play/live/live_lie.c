@@ -13,9 +13,12 @@ static const struct test *default_test(const struct lab *lab)
 {
 	const struct test *first = NULL;
 	for (const struct test *t = lab ? lab->tests : NULL; t && t->id; t++) {
-		if (has_one_table(t) && strstr(t->title, "equivocat"))
+		if (!has_one_table(t))
+			continue;
+		if (t->treason.is_usual)
 			return t;
-		first = first || !has_one_table(t) ? first : t;
+		if (!first)
+			first = t;
 	}
 	return first;
 }
@@ -68,7 +71,7 @@ int lie_begin(struct play *p, const struct lab *lab, struct slice rest, struct e
 		.config = config_with_keys(p) };
 	p->ops->set_traitors(p->fabric, &p->cluster.traitors);
 	if (who)
-		play_note(p, "Byzantine fault: dlab alters the messages of %s (%s)", say_nodes(p, who), t->title);
+		play_note(p, BYZANTINE_NODES_NOTE "dlab alters the messages of %s (%s)", say_nodes(p, who), t->title);
 	else
 		play_note(p, "dlab no longer alters any node's messages");
 	return 0;
