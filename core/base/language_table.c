@@ -1,6 +1,6 @@
 #include "language_table.h"
 
-#include "compare.h"
+#include "file_list.h"
 
 static const char makefile[] =
 	"# `make` builds every lab in C: LAB/*.c becomes bin/LAB. dlab runs it before testing.\n"
@@ -22,18 +22,96 @@ static const char makefile[] =
 	"\n"
 	".PHONY: all clean\n";
 
+/* --- syntax --- */
+
+static_assert(QUIZ_PROBES_MAX == 2000, "the probes' arrays have this size");
+
+static const struct syntax python_syntax = {
+	.endings = ".py", .no = "False", .yes = "True", .condition_end = ":",
+	.is_indented = true, .defines_first = true,
+	.build_ms = 400, .start_ms = 18, .event_us = 35,
+	.probe =
+		"def @(i, fixed, value, seen=set()):\n"
+		"    if i not in seen and bool(value) != fixed:\n"
+		"        seen.add(i)\n"
+		"        __import__('os').write(2, b'" PROBE_MARK "%d\\n' % i)\n"
+		"    return value\n",
+};
+
+static const struct syntax c_syntax = {
+	.endings = ".c .h .cc .cpp .hpp", .no = "0", .yes = "1", .to_boolean = "!!",
+	.needs_semicolons = true, .has_preprocessor = true, .defines_first = true,
+	.build_ms = 600, .start_ms = 5, .event_us = 25,
+	.probe =
+		"#ifndef @_DEFINED\n#define @_DEFINED\nint dprintf(int, const char *, ...);\n"
+		"static inline int @(int i, int fixed, int value) { static char seen[2000];\n"
+		"if (value != fixed && !seen[i]) seen[i] = 1, dprintf(2, \"" PROBE_MARK "%d\\n\", i);\n"
+		"return value; }\n#endif\n",
+};
+
+static const struct syntax go_syntax = {
+	.endings = ".go", .no = "false", .yes = "true", .condition_end = " {",
+	.refuses_unused = true, .imports_folders = true, .has_import_lists = true,
+	.build_ms = 800, .start_ms = 8, .event_us = 50,
+	.probe =
+		"var @_seen [2000]bool\nfunc @(i int, fixed, value bool) bool {\n"
+		"if value != fixed && !@_seen[i] { @_seen[i] = true; print(\"" PROBE_MARK "\", i, \"\\n\") }\n"
+		"return value }\n",
+};
+
+static const struct syntax javascript_syntax = {
+	.endings = ".js .mjs .cjs", .no = "false", .yes = "true",
+	.build_ms = 700, .start_ms = 15, .event_us = 70,
+	.probe =
+		"function @(i, fixed, value) {\n"
+		"if (!!value !== fixed && !@[i]) { @[i] = true; console.error('" PROBE_MARK "' + i); }\n"
+		"return value; }\n",
+};
+
+static const struct syntax java_syntax = {
+	.endings = ".java", .no = "false", .yes = "true", .probe_method = ".at",
+	.needs_semicolons = true, .imports_folders = true,
+	.build_ms = 4000, .start_ms = 30, .event_us = 100,
+	.probe =
+		"final class @ { static final boolean[] seen = new boolean[2000];\n"
+		"static boolean at(int i, boolean fixed, boolean value) {\n"
+		"if (value != fixed && !seen[i]) { seen[i] = true; System.err.println(\"" PROBE_MARK "\".concat(\n"
+		"Integer.toString(i))); } return value; } }\n",
+};
+
+static const struct syntax rust_syntax = {
+	.endings = ".rs", .no = "false", .yes = "true", .condition_end = " {", .function_word = "fn",
+	.needs_semicolons = true, .has_lifetimes = true,
+	.build_ms = 800, .start_ms = 5, .event_us = 60,
+	.probe =
+		"fn @(i: usize, fixed: bool, value: bool) -> bool { static mut SEEN: [bool; 2000] = [false; 2000];\n"
+		"unsafe { if value != fixed && !SEEN[i] { SEEN[i] = true; eprintln!(\"" PROBE_MARK "{}\", i); } }\n"
+		"value }\n",
+};
+
+/* --- starters, layouts and commands --- */
+
+#define IN_PYTHON \
+	.ending = ".py", .folder = "python", .starter = "%s.py", .tools = "python3", .syntax = &python_syntax, \
+	.run = { "python3", "%s/%f" }, .first_file = "%s/%f"
+
+#define C_HEADER(name) { name, name, .endings = ".c .h" }
+
 #define IN_GO \
+	.ending = ".go", .folder = "go", .starter = "main.go", .tools = "go", .syntax = &go_syntax, \
 	.texts = { { "go.mod", NULL /* see go_module_text */ } }, .run = { "bin/%s" }, \
 	.build = { "go", "build", "-buildvcs=false", "-o", "bin/%s", "./%s" }, .first_file = "%s/%f"
 
-#define JAVA_SDK(folder) \
-	{ "java/Dlab.java", folder "Dlab.java", false }, { "java/Json.java", folder "Json.java", false }, \
-	{ "java/JsonRecords.java", folder "JsonRecords.java", true }, \
-	{ "java/NodeFuture.java", folder "NodeFuture.java", true }
-#define JAVA_HOST(name) { "java/host/" name ".java", "src/main/java/dlab/host/" name ".java", true }
+#define JAVA_FILE(name, optional) { "java/" name ".java", "src/main/java/dlab/" name ".java", optional }
 /* The flags shorten the start of the JVM, which a test may repeat thousands of times. */
 #define JAVA_COMMAND "java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx512m"
 
+#define IN_RUST \
+	.title = "Rust", .ending = ".rs", .folder = "rust", .starter = "main.rs", .template = "start.rs.in", \
+	.syntax = &rust_syntax, .first_file = "%s/%f"
+/* The SDK's main file declares them, so they must come after it. */
+#define RUST_MODULE(name) { name ".rs", .phrases = "mod " name ";" }
+#define RUST_MODULES RUST_MODULE("dlab_json"), RUST_MODULE("dlab_convert"), RUST_MODULE("dlab_hmac")
 #define RUST_SDK \
 	{ "rust/dlab.rs", "dlab.rs", false }, { "rust/dlab_json.rs", "dlab_json.rs", false }, \
 	{ "rust/dlab_convert.rs", "dlab_convert.rs", false }, { "rust/dlab_hmac.rs", "dlab_hmac.rs", false }
@@ -45,53 +123,59 @@ static const char makefile[] =
 	.texts = { { "package.json", "{\n  \"private\": true,\n  \"type\": \"" type "\",\n" \
 			"  \"engines\": { \"node\": \">=18\" },\n  \"scripts\": { \"test\": \"dlab test\" }\n}\n" }, \
 		{ "jsconfig.json", "{\n  \"compilerOptions\": { \"target\": \"es2022\", \"module\": \"node16\" }\n}\n" } }, \
-	.run = { "node", "%s/%f" }, .first_file = "%s/%f"
+	.tools = "node", .syntax = &javascript_syntax, .run = { "node", "%s/%f" }, .first_file = "%s/%f"
 
+#define IMPORTS_SDK_MODULE "from \"../dlab|from '../dlab"
+
+/* Of two rows that need a file of the same name, the first one provides it. */
 static const struct language languages[] = {
-	{ .name = "python", .title = "Python", .ending = ".py", .folder = "python", .starter = "%s.py",
-		.template = "start.py.in",
+	{ .name = "python", .title = "Python", .template = "start.py.in", IN_PYTHON,
 		.sdk_marker = "\nSDK_VERSION = ", .sdk_predates_marker = true, .runs_references = true,
 		.sdk = { { "python/dlab.py", "dlab.py", false }, { "python/dlab_validate.py", "dlab_validate.py", false } },
-		.run = { "python3", "%s/%f" }, .first_file = "%s/%f" },
+		.needed = { { "dlab.py", .phrases = "import dlab|from dlab |dlab.Node" },
+			{ "dlab_validate.py", .phrases = "dlab_validate" } } },
 	{ .name = "c", .title = "C", .ending = ".c", .folder = "c", .starter = "%s.c", .template = "start.c.in",
+		.tools = "cc make", .syntax = &c_syntax,
 		.sdk_marker = "\n#define DLAB_SDK_VERSION ", .sdk_predates_marker = true, .runs_references = true,
 		.sdk = { { "c/dlab.h", "dlab.h", false }, { "c/dlab.c", "dlab.c", true },
 			{ "c/dlab_hmac.h", "dlab_hmac.h", true }, { "c/dlab_validate.h", "dlab_validate.h", false },
 			{ "c/dlab_containers.h", "dlab_containers.h", false } },
+		.needed = { C_HEADER("dlab.h"), C_HEADER("dlab_hmac.h"), C_HEADER("dlab_validate.h"),
+			C_HEADER("dlab_containers.h"), { "Makefile", "main", .tool = "make" } },
 		.texts = { { "Makefile", makefile } }, .run = { "bin/%s" },
 		.build = { "make", "-s", "bin/%s" }, .first_file = "%s/%f" },
-	{ .name = "go", .title = "Go", .ending = ".go", .folder = "go", .starter = "main.go", .template = "start.go.in",
+	{ .name = "go", .title = "Go", .template = "start.go.in", IN_GO,
 		.sdk_marker = "\nconst SDKVersion = ", .sdk_predates_marker = true, .runs_references = true,
-		.sdk = { { "go/dlab.go", "dlab.go", false }, { "go/dlab_validate.go", "dlab_validate.go", false } }, IN_GO },
-	{ .name = "javascript", .sdk_marker = "\nconst SDK_VERSION = ", IN_JAVASCRIPT("module") },
-	{ .name = "javascript-commonjs", .commonjs = true, IN_JAVASCRIPT("commonjs") },
+		.sdk = { { "go/dlab.go", "dlab.go", false }, { "go/dlab_validate.go", "dlab_validate.go", false } },
+		.needed = { { "dlab.go", "\"dlab\"", .tool = "go" }, { "go.mod", "package main", .tool = "go" },
+			{ "dlab_validate.go", ".RejectMalformed(", .tool = "go" } } },
+	{ .name = "javascript", .sdk_marker = "\nconst SDK_VERSION = ", IN_JAVASCRIPT("module"),
+		.needed = { { "dlab.js", .phrases = IMPORTS_SDK_MODULE }, { "package.json", .phrases = IMPORTS_SDK_MODULE } } },
+	{ .name = "javascript-commonjs", .commonjs = true, IN_JAVASCRIPT("commonjs"),
+		.needed = { { "dlab.js", .phrases = "../dlab" } } },
 	/* With constant identity hash codes, a HashMap has the same order in a reused JVM as in a new one. */
 	{ .name = "java", .title = "Java", .ending = ".java", .folder = "java", .starter = "Main.java",
 		.template = "start.java.in", .lab_folder = "src/main/java/%p", .ignored = "/target/\n/.idea/\n",
-		.sdk_marker = " int SDK_VERSION = ",
-		.sdk = { JAVA_SDK("src/main/java/dlab/"), JAVA_HOST("ClassFile"), JAVA_HOST("Host"), JAVA_HOST("Input"),
-			JAVA_HOST("Program"), JAVA_HOST("Restrictions"), { "java/java.mk", "java.mk", false },
-			{ "java/pom.xml", "pom.xml", false } },
+		.tools = "javac java make", .syntax = &java_syntax, .sdk_marker = " int SDK_VERSION = ",
+		.sdk = { JAVA_FILE("Dlab", false), JAVA_FILE("Json", false), JAVA_FILE("JsonRecords", true),
+			JAVA_FILE("NodeFuture", true), JAVA_FILE("host/ClassFile", true), JAVA_FILE("host/Host", true),
+			JAVA_FILE("host/Input", true), JAVA_FILE("host/Program", true), JAVA_FILE("host/Restrictions", true),
+			{ "java/java.mk", "java.mk", false }, { "java/pom.xml", "pom.xml", false } },
 		.run = { JAVA_COMMAND, "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", "-cp", "bin/java/%p", "%p.Main" },
 		.build = { "make", "-s", "-f", "java.mk", "bin/java/%p/%p/Main.class" }, .first_file = "src/main/java/%p/%f" },
-	/* Only to recognize such a workspace and find its files. */
-	{ .name = "java-flat", .title = "Java", .ending = ".java", .folder = "java", .starter = "Main.java",
-		.makefile = "Dlab.java", .sdk_marker = " int SDK_VERSION = ", .sdk = { JAVA_SDK("") },
-		.build = { "make", "-s", "-f", "java.mk", "bin/java/%s/Main.class" }, .first_file = "%s/%f" },
 	/* --target-dir overrides the user's settings, which could put the program elsewhere. */
-	{ .name = "rust", .title = "Rust", .ending = ".rs", .folder = "rust", .starter = "main.rs",
-		.template = "start.rs.in", .sdk = { RUST_SDK }, .sources = "src", .ignored = "/target/\n", .cargo = true,
-		.sdk_marker = "\npub const SDK_VERSION: u32 = ",
-		.run = { "target/debug/%s" }, .build = { "cargo", "build", "-q", "--target-dir", "target", "-p", "%s" },
-		.first_file = "%s/%f" },
-	{ .name = "rust-make", .title = "Rust", .ending = ".rs", .folder = "rust", .starter = "main.rs",
-		.template = "start.rs.in", .sdk = { RUST_SDK, { "rust/rust.mk", "rust.mk", false } }, .makefile = "rust.mk",
-		.run = { "bin/%s" }, .build = { "make", "-s", "-f", "rust.mk", "bin/%s" }, .first_file = "%s/%f" },
+	{ .name = "rust", IN_RUST, .sdk = { RUST_SDK }, .sources = "src", .ignored = "/target/\n", .cargo = true,
+		.tools = "rustc cargo cc", .sdk_marker = "\npub const SDK_VERSION: u32 = ",
+		.needed = { { "dlab.rs", "path = \"dlab.rs\"", "cargo", ".toml" }, RUST_MODULES },
+		.run = { "target/debug/%s" }, .build = { "cargo", "build", "-q", "--target-dir", "target", "-p", "%s" } },
+	{ .name = "rust-make", IN_RUST, .sdk = { RUST_SDK, { "rust/rust.mk", "rust.mk", false } }, .makefile = "rust.mk",
+		.tools = "rustc make cc",
+		.needed = { { "dlab.rs", "fn main", .tool = "rust.mk" }, { "rust.mk", "fn main", .tool = "rust.mk" },
+			RUST_MODULES },
+		.run = { "bin/%s" }, .build = { "make", "-s", "-f", "rust.mk", "bin/%s" } },
 	/* As people write them, without the SDK. */
-	{ .name = "python-threads", .title = "Python with threads", .ending = ".py", .folder = "python", .starter = "%s.py",
-		.template = "threads.py.in", .run = { "python3", "%s/%f" }, .first_file = "%s/%f" },
-	{ .name = "goroutines", .title = "Go with goroutines", .ending = ".go", .folder = "go", .starter = "main.go",
-		.template = "goroutines.go.in", IN_GO },
+	{ .name = "python-threads", .title = "Python with threads", .template = "threads.py.in", IN_PYTHON },
+	{ .name = "goroutines", .title = "Go with goroutines", .template = "goroutines.go.in", IN_GO },
 };
 
 const struct language *language_find(const char *name)
@@ -115,17 +199,22 @@ const struct language *reference_language_at(size_t index)
 	return NULL;
 }
 
-static bool is_top_level_source(const struct language *l, const char *file)
+const struct syntax *syntax_of_file(const char *path)
 {
-	struct slice name = slice_of(file);
-	return !strchr(file, '/') && (slice_ends_with(name, l->ending) || slice_ends_with(name, ".h"));
+	for (size_t i = 0; i < ARRAY_LEN(languages); i++)
+		if (word_in(path_extension(path), languages[i].syntax->endings))
+			return languages[i].syntax;
+	return nullptr;
 }
 
+/* Those in an SDK's subfolders have names that a learner may use too. */
 const char *sdk_source_at(size_t index)
 {
 	for (size_t i = 0; i < ARRAY_LEN(languages); i++)
-		for (const struct sdk_file *file = languages[i].sdk; file->from; file++)
-			if (is_top_level_source(&languages[i], file->to) && index-- == 0)
-				return file->to;
+		for (const struct sdk_file *file = languages[i].sdk; file->from; file++) {
+			const char *name = file->from + strlen(languages[i].folder) + 1;
+			if (!strchr(name, '/') && word_in(path_extension(name), languages[i].syntax->endings) && index-- == 0)
+				return name;
+		}
 	return NULL;
 }

@@ -74,6 +74,9 @@ struct language {
 	struct needed_file needed[6]; /* ended by one without a name */
 };
 
+/* What Node.js runs. It strips the types from TypeScript. */
+#define NODE_SCRIPT_ENDINGS ".js .mjs .cjs .ts .mts .cts"
+
 #define FLAT_JAVA_REFUSAL \
 	"dlab no longer supports Java without packages. Move the code to a new workspace, as `dlab guide upgrading` " \
 	"describes"

@@ -128,6 +128,14 @@ static int check_copy(const char *folder, const struct language *l, struct err *
 	return rc;
 }
 
+int sdk_check_layout(const char *folder, struct err *e)
+{
+	struct buf code = read_code(folder, "Dlab.java");
+	bool is_flat = find(&code, language_find("java")->sdk_marker) && !find(&code, "package dlab;");
+	buf_done(&code);
+	return is_flat ? err_set(e, FLAT_JAVA_REFUSAL) : 0;
+}
+
 int sdk_check(const char *folder, struct err *e)
 {
 	for (size_t i = 0; language_at(i); i++)
@@ -136,7 +144,7 @@ int sdk_check(const char *folder, struct err *e)
 	if (declared_protocol(folder) == 1)
 		return err_set(e, "dlab.json asks for protocol 1, which this release cannot run. Remove `\"protocol\": 1` "
 			"from it. If your node does not use the SDK, see `dlab guide upgrading` first");
-	return 0;
+	return sdk_check_layout(folder, e);
 }
 
 /* Starters look for the SDK in their own folder, and then in its parent. */

@@ -11,7 +11,9 @@ enum { SDK_CURRENT = 3, PROTOCOL_CURRENT = 2 };
 
 /* The version of the oldest SDK copy in a folder, or 0 if it has none. */
 int sdk_version_in(const char *folder);
-/* Fails, with the upgrade step, if the folder's SDK copy or its protocol in dlab.json is too old or too new. */
+/* Fails, with the upgrade step, for a Java workspace from before packages, into which no starter or SDK fits. */
+[[nodiscard]] int sdk_check_layout(const char *folder, struct err *);
+/* Also fails if the folder's SDK copy or its protocol in dlab.json is too old or too new. */
 [[nodiscard]] int sdk_check(const char *folder, struct err *);
 /* The same for a command started in `cwd`, judged by the files that it names and their folders. */
 [[nodiscard]] int sdk_check_command(const char *cwd, char *const *argv, struct err *);

@@ -1,6 +1,6 @@
 #include "shaping.h"
 
-#include "base/compare.h"
+#include "trace/link_settings.h"
 
 #define NO_RATE "100gbit quantum 65535"
 #define ALL_HOSTS "255.255.255.255"
@@ -286,13 +286,6 @@ const char *shaping_probe_htb(void)
 		"qdisc del dev lo root\n";
 }
 
-#define NO_NETEM " (no netem: "
-
-bool shaping_status_lacks_netem(struct slice status)
-{
-	return slice_find(status, NO_NETEM);
-}
-
 void shaping_print_status(struct buf *b, const struct shaping *s)
 {
 	const char *cuts = s->nft ? "nftables" : s->iptables ? "iptables" : "agent";
@@ -300,9 +293,9 @@ void shaping_print_status(struct buf *b, const struct shaping *s)
 	buf_printf(b, "partitions: %s, loss: %s, duplication: %s, delay: %s, rate limits: %s", cuts, netem ? netem : cuts,
 		s->netem_doubles ? "netem" : agents, netem ? netem : agents, netem ? netem : s->htb ? "htb" : agents);
 	if (s->in_order)
-		buf_str(b, NO_NETEM "this test needs FIFO links)");
+		buf_str(b, NO_NETEM_REMARK "this test needs FIFO links)");
 	else if (!s->netem)
-		buf_str(b, NO_NETEM "the kernel lacks sch_netem)");
+		buf_str(b, NO_NETEM_REMARK "the kernel lacks sch_netem)");
 	if (!shaping_cut_tool(s))
 		buf_str(b, " (no nftables or iptables: nodes are not restricted to their peers)");
 	else if (s->iptables)

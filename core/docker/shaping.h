@@ -79,7 +79,5 @@ const char *shaping_probe_doubles(void); /* static */
 const char *shaping_probe_htb(void);     /* static */
 /* "cuts by nftables, delays by netem" */
 void shaping_print_status(struct buf *, const struct shaping *);
-/* Reads that status back from a note, which is all that a run file has of it. */
-bool shaping_status_lacks_netem(struct slice status);
 
 #endif

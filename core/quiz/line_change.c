@@ -29,11 +29,7 @@ struct scan {
 
 static const char *constant(const struct scan *s, bool value)
 {
-	if (s->file->syntax == SYNTAX_C)
-		return value ? "1" : "0";
-	if (s->file->syntax == SYNTAX_PYTHON)
-		return value ? "True" : "False";
-	return value ? "true" : "false";
+	return value ? s->file->syntax->yes : s->file->syntax->no;
 }
 
 static struct slice span(const char *text, size_t from, size_t to)
@@ -80,7 +76,7 @@ static struct line_change *add(struct scan *s, size_t from, size_t to, int rank)
 {
 	const struct source_file *f = s->file;
 	struct slice text = span(f->text, from, to);
-	if (from >= to || strcspn(text.s, "\r\n") < text.n || s->all->n == CHANGES_MAX)
+	if (from >= to || strcspn(text.s, "\r\n") < text.n || s->all->n == QUIZ_PROBES_MAX)
 		return NULL;
 	struct line_change c = { .file = f, .line = s->line, .from = from, .to = to, .rank = rank };
 	bool in_loop = false;
@@ -113,7 +109,7 @@ static struct line_change *add_constant(struct scan *s, size_t from, size_t to, 
 		return NULL;
 	c->value = value;
 	c->shown = c->compiled = replace(s, c->line, from, to, constant(s, value));
-	if (s->file->syntax == SYNTAX_GO) /* it refuses unused variables */
+	if (s->file->syntax->refuses_unused)
 		c->compiled = replace(s, c->line, from, to, arena_printf(s->arena, "(%s (%.*s))",
 			value ? "true ||" : "false &&", SLICE_ARG(span(s->file->text, from, to))));
 	return c;
@@ -125,7 +121,7 @@ static void show_removed(struct scan *s, struct line_change *c, size_t from, siz
 	if (!c || memchr(s->file->code + from, '\n', to - from))
 		return;
 	c->shown = replace(s, c->line, from, to, "");
-	if (s->file->syntax != SYNTAX_GO)
+	if (!s->file->syntax->refuses_unused)
 		c->compiled = c->shown;
 }
 
@@ -140,8 +136,9 @@ static bool add_operands(struct scan *s, size_t from, size_t to, bool weaker)
 	for (size_t i = 0; i < ARRAY_LEN(binds_less); i++)
 		if (find(s, from, to, binds_less[i]) < to)
 			return false;
-	bool is_python = s->file->syntax == SYNTAX_PYTHON, is_and = find(s, from, to, is_python ? " or " : "||") == to;
-	const char *token = is_and ? (is_python ? " and " : "&&") : (is_python ? " or " : "||");
+	const char *or = s->file->syntax->is_indented ? " or " : "||", *and = s->file->syntax->is_indented ? " and " : "&&";
+	bool is_and = find(s, from, to, or) == to;
+	const char *token = is_and ? and : or;
 	if (find(s, from, to, token) == to)
 		return false;
 	for (size_t at = from, last_end = from; at < to;) {
@@ -161,8 +158,8 @@ static void scan_if(struct scan *s, size_t at)
 {
 	const struct source_file *f = s->file;
 	size_t end = f->start[f->lines], from = skip_blanks(s, at), to;
-	if (f->syntax == SYNTAX_PYTHON || f->syntax == SYNTAX_GO || f->syntax == SYNTAX_RUST)
-		to = find(s, from, end, f->syntax == SYNTAX_PYTHON ? ":" : " {");
+	if (f->syntax->condition_end)
+		to = find(s, from, end, f->syntax->condition_end);
 	else if (f->code[from] == '(')
 		to = find(s, ++from, end, ")");
 	else
@@ -225,21 +222,21 @@ static bool is_removable(struct slice code)
 
 static void scan_statement(struct scan *s, struct slice code)
 {
-	enum syntax_id syntax = s->file->syntax;
+	const struct syntax *syntax = s->file->syntax;
 	size_t from = (size_t)(code.s - s->file->code), to = from + code.n, end = to - slice_ends_with(code, ";");
-	bool needs_semicolon = syntax == SYNTAX_C || syntax == SYNTAX_JAVA || syntax == SYNTAX_RUST;
 	if (strchr(",:{\\+&|(.", code.s[code.n - 1]) || find(s, from, to + 1, "\1") != to + 1)
 		return;
 	size_t assignment = find(s, from, end, " = ");
-	bool is_removed = is_removable(code) && (end < to || !needs_semicolon) && source_indent(s->file, s->line) > 0;
+	bool is_complete = end < to || !syntax->needs_semicolons;
+	bool is_removed = is_removable(code) && is_complete && source_indent(s->file, s->line) > 0;
 	struct line_change *c = is_removed ? add(s, from, to, RANK_STATEMENT) : NULL;
 	if (c) {
 		const char *dead = arena_printf(s->arena, "if false { %.*s }", SLICE_ARG(span(s->file->text, from, to)));
-		const char *nothing = syntax == SYNTAX_PYTHON ? "pass" : ";";
+		const char *nothing = syntax->is_indented ? "pass" : ";";
 		c->is_statement = true;
 		c->rank += c->is_storage ? RANK_STORAGE - RANK_STATEMENT : 0;
 		c->shown = "";
-		c->compiled = replace(s, c->line, from, to, syntax == SYNTAX_GO ? dead : nothing);
+		c->compiled = replace(s, c->line, from, to, syntax->refuses_unused ? dead : nothing);
 	}
 	if (code_starts_with(code, "return"))
 		scan_value(s, from + strlen("return"), end);
@@ -257,14 +254,14 @@ static void scan_file(struct scan *s)
 		if (!code.n)
 			continue;
 		size_t depth = open.n, from = (size_t)(code.s - f->code);
-		bool is_inside = continues || (depth && (f->syntax == SYNTAX_PYTHON || open.s[depth - 1] != '{'));
+		bool is_inside = continues || (depth && (f->syntax->is_indented || open.s[depth - 1] != '{'));
 		for (size_t i = 0; i < code.n; i++)
 			if (strchr("([{", code.s[i]))
 				buf_char(&open, code.s[i]);
 			else if (strchr(")]}", code.s[i]) && open.n)
 				open.n--;
 		continues = (strchr(",\\+&|=?", code.s[code.n - 1]) && !slice_ends_with(code, "++")) ||
-			(f->syntax != SYNTAX_PYTHON && slice_ends_with(code, " :"));
+			(!f->syntax->is_indented && slice_ends_with(code, " :"));
 		from += slice_starts_with(code, "} ") ? 2 : 0;
 		from += strncmp(f->code + from, "else ", 5) == 0 ? 5 : 0;
 		if (!is_inside && code_starts_with(slice_of(f->code + from), "if elif"))

@@ -6,10 +6,7 @@
 #ifndef DLAB_LINE_CHANGE_H
 #define DLAB_LINE_CHANGE_H
 
-#include "base/language_table.h"
 #include "source_file.h"
-
-enum { CHANGES_MAX = 2000 };
 
 struct line_change {
 	const struct source_file *file;

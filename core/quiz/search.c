@@ -10,12 +10,6 @@ enum { STORM_SEEDS = 8, TURN_COST = 2000, HANG_COST = 10000, OTHER_FAILURES_MAX 
 /* A change needs RANK_MIN to be tried at all, and loses its turns when it has sunk to RANK_LAST. */
 enum { RANK_MIN = 35, RANK_LAST = 15, RANK_ONLY_AFTER_FAULTS = 45, RANK_PER_TURN = 25, RANK_PER_NEIGHBOUR = 6 };
 
-/* In the sandbox. A build includes the first starts of its program. */
-static const struct { int build_ms, start_ms, event_us; } costs[SYNTAXES] = {
-	[SYNTAX_PYTHON] = { 400, 18, 35 }, [SYNTAX_C] = { 600, 5, 25 }, [SYNTAX_GO] = { 800, 8, 50 },
-	[SYNTAX_JAVASCRIPT] = { 700, 15, 70 }, [SYNTAX_JAVA] = { 4000, 30, 100 }, [SYNTAX_RUST] = { 800, 5, 60 },
-};
-
 enum effect { EFFECT_NONE, EFFECT_BEFORE_FAULTS, EFFECT_AFTER_FAULT };
 
 /* A run that the unchanged node passes. */
@@ -88,9 +82,9 @@ bool search_run(struct question_search *s, struct node_copy *copy, struct job *j
 	j->spec.is_trial = !j->store_path;
 	s->has_failed = node_copy_run(copy, j, s->err) != 0;
 	const struct result *r = &j->result;
-	enum syntax_id syntax = s->files.file->syntax;
+	const struct syntax *syntax = s->files.file->syntax;
 	s->spent += r->timed_out ? HANG_COST :
-		j->spec.test->nodes * costs[syntax].start_ms + (int64_t)r->events_n * costs[syntax].event_us / 1000;
+		j->spec.test->nodes * syntax->start_ms + (int64_t)r->events_n * syntax->event_us / 1000;
 	return !is_stopped(s);
 }
 
@@ -99,7 +93,7 @@ static bool build(struct question_search *s, struct node_copy *copy)
 {
 	int rc = may_go_on(s) ? node_copy_build(copy, s->err) : 1;
 	s->has_failed |= rc < 0;
-	s->spent += costs[s->files.file->syntax].build_ms;
+	s->spent += s->files.file->syntax->build_ms;
 	return rc == 0;
 }
 
@@ -125,7 +119,7 @@ static void observe(void *ctx, const struct trace *trace, const struct history *
 			(uint64_t)number < o->finder->all.n && !b->effect[number])
 			b->effect[number] = o->follows_fault ? EFFECT_AFTER_FAULT : EFFECT_BEFORE_FAULTS;
 	}
-	s->spent += (starts - o->job.spec.test->nodes) * costs[s->files.file->syntax].start_ms;
+	s->spent += (starts - o->job.spec.test->nodes) * s->files.file->syntax->start_ms;
 	if (b) {
 		b->has_fault = o->follows_fault;
 		b->has_restart = starts > trace_lanes(trace)->nodes;

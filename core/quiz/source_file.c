@@ -11,8 +11,6 @@
 
 enum { SOURCE_BYTES_MAX = 256 << 10, WORD_MAX = 32 };
 
-static const char *const endings[SYNTAXES] = { ".py", ".c .h .cc .cpp .hpp", ".go", ".js .mjs .cjs", ".java", ".rs" };
-
 static bool is_listed(struct slice word, const char *words)
 {
 	char text[WORD_MAX];
@@ -46,23 +44,23 @@ bool code_mentions(struct slice code, const char *words)
 /* --- comments and strings --- */
 
 /* What ends the comment or string that begins here; NULL if none does. */
-static const char *closing_mark(enum syntax_id syntax, const char *at)
+static const char *closing_mark(const struct syntax *syntax, const char *at)
 {
 	struct slice rest = { at, strnlen(at, 3) };
-	bool is_python = syntax == SYNTAX_PYTHON;
-	if (is_python ? *at == '#' : slice_starts_with(rest, "//") || (syntax == SYNTAX_C && *at == '#'))
+	bool hash_ends_code = syntax->is_indented || syntax->has_preprocessor;
+	if ((hash_ends_code && *at == '#') || (!syntax->is_indented && slice_starts_with(rest, "//")))
 		return "\n";
-	if (!is_python && slice_starts_with(rest, "/*"))
+	if (!syntax->is_indented && slice_starts_with(rest, "/*"))
 		return "*/";
 	if (slice_is(rest, "\"\"\"") || slice_is(rest, "'''"))
 		return *at == '"' ? "\"\"\"" : "'''";
-	bool is_lifetime = syntax == SYNTAX_RUST && rest.n == 3 && at[1] != '\\' && at[2] != '\'';
+	bool is_lifetime = syntax->has_lifetimes && rest.n == 3 && at[1] != '\\' && at[2] != '\'';
 	if (*at == '\'' && !is_lifetime)
 		return "'";
 	return *at == '"' ? "\"" : *at == '`' ? "`" : NULL;
 }
 
-static void mask(char *code, enum syntax_id syntax)
+static void mask(char *code, const struct syntax *syntax)
 {
 	for (char *at = code; *at;) {
 		const char *mark = closing_mark(syntax, at);
@@ -107,7 +105,7 @@ size_t source_indent(const struct source_file *f, int line)
 static bool shows_depth(const struct source_file *f, int line)
 {
 	struct slice code = source_code_line(f, line);
-	return code.n && !strchr("{)", *code.s) && (f->syntax == SYNTAX_PYTHON || !slice_ends_with(code, ":"));
+	return code.n && !strchr("{)", *code.s) && (f->syntax->is_indented || !slice_ends_with(code, ":"));
 }
 
 int source_block_end(const struct source_file *f, int line)
@@ -125,11 +123,12 @@ int source_block_end(const struct source_file *f, int line)
 
 static bool opens_function(const struct source_file *f, struct slice code)
 {
-	if (f->syntax == SYNTAX_PYTHON)
+	if (f->syntax->is_indented)
 		return code_starts_with(code, "def async") && code_mentions(code, "def");
+	const char *word = f->syntax->function_word;
 	return *code.s != '}' && memchr(code.s, '(', code.n) && strchr("{,", code.s[code.n - 1]) &&
 		!code_starts_with(code, "if else for while switch match try synchronized return") &&
-		(f->syntax != SYNTAX_RUST || code_mentions(code, "fn") || memchr(code.s, '|', code.n));
+		(!word || code_mentions(code, word) || memchr(code.s, '|', code.n));
 }
 
 int source_function_of(const struct source_file *f, int line, bool *in_loop)
@@ -163,11 +162,9 @@ static bool is_new_file(struct arena *a, const struct source_files *all, const c
 
 static void add_file(struct arena *a, struct source_files *all, const char *copy, const char *path)
 {
-	struct source_file f = { .path = path };
+	struct source_file f = { .path = path, .syntax = syntax_of_file(path) };
 	struct buf text = BUF_EMPTY;
-	while (f.syntax < SYNTAXES && !word_in(path_extension(path), endings[f.syntax]))
-		f.syntax++;
-	if (f.syntax < SYNTAXES && file_read(path_join(a, copy, path), SOURCE_BYTES_MAX, &text, &(struct err){ "" }) == 0 &&
+	if (f.syntax && file_read(path_join(a, copy, path), SOURCE_BYTES_MAX, &text, &(struct err){ "" }) == 0 &&
 		strlen(buf_cstr(&text)) == text.n && slice_utf8(buf_as_slice(&text))) {
 		char *code = arena_printf(a, "%s", text.s);
 		mask(code, f.syntax);
@@ -183,21 +180,22 @@ static void add_file(struct arena *a, struct source_files *all, const char *copy
 	buf_done(&text);
 }
 
-/* Go and Java import a folder, and the other languages a file. A file of the lab hides another of its name. */
+/* A file of the lab hides another of its name. */
 static bool is_imported(struct arena *a, const struct source_files *all, const char *path)
 {
-	bool is_package = word_in(path_extension(path), ".go .java"), is_named = false;
+	const struct syntax *syntax = syntax_of_file(path);
+	bool is_package = syntax && syntax->imports_folders, is_named = false;
 	const char *name = path_name(is_package ? path_parent(a, path) : path);
 	size_t length = strcspn(name, ".");
 	for (const struct source_file *f = all->file; f < all->file + all->n; f++) {
 		if (strcmp(is_package ? f->path : path_name(f->path), is_package ? path : name) == 0)
 			return false;
-		for (int i = 0; i < f->lines && length && word_in(path_extension(path), endings[f->syntax]); i++) {
+		for (int i = 0; i < f->lines && length && f->syntax == syntax; i++) {
 			struct slice line = line_trim(source_text_line(f, i));
 			const char *at = memmem(line.s, line.n, name, length);
 			is_named |= at && at > line.s && strchr(" ./\"'", at[-1]) && strchr(" .,;\"'\r\n", at[length]) &&
 				(code_starts_with(line, "from") || code_mentions(line, "import include require mod") ||
-				(f->syntax == SYNTAX_GO && *line.s == '"'));
+				(syntax->has_import_lists && *line.s == '"'));
 		}
 	}
 	return is_named;

@@ -3,14 +3,13 @@
 #define DLAB_SOURCE_FILE_H
 
 #include "base/arena.h"
+#include "base/language_table.h"
 #include "base/workspace.h"
 #include "judge/lab/lab.h"
 
-enum syntax_id { SYNTAX_PYTHON, SYNTAX_C, SYNTAX_GO, SYNTAX_JAVASCRIPT, SYNTAX_JAVA, SYNTAX_RUST, SYNTAXES };
-
 struct source_file {
 	const char *path; /* relative to the workspace */
-	enum syntax_id syntax;
+	const struct syntax *syntax;
 	const char *text;
 	const char *code; /* as long as the text: comments are blanks, and strings consist of quotes */
 	size_t *start;    /* of each line from 0 on, and then of the end */

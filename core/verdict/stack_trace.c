@@ -128,10 +128,8 @@ static bool is_library(const char *path)
  * for Go's package main. */
 static bool may_be_elsewhere(const char *path, const char *function)
 {
-	static const char *const endings[] = { ".py", ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".c" };
-	for (size_t i = 0; i < ARRAY_LEN(endings); i++)
-		if (slice_ends_with(slice_of(path), endings[i]))
-			return !is_library(path);
+	if (word_in(path_extension(path), ".py .c " NODE_SCRIPT_ENDINGS))
+		return !is_library(path);
 	return starts_with(function, "main.") && slice_ends_with(slice_of(path), ".go");
 }
 
@@ -149,7 +147,7 @@ static json_t *resolve(const struct stack_reader *r, const char *path, const cha
 	return file;
 }
 
-/* Java names only the file. Its folder is the class's package. In the flat layout, it ends the class path. */
+/* Java names only the file. Its folder is the class's package. Without one, it ends the class path. */
 static char *java_path(const struct stack_reader *r, const char *file, const char *method)
 {
 	char *package = xstrdup(path_name(method)), *end = package;

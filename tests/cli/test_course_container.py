@@ -126,7 +126,7 @@ class Launcher(Case):
 
     def test_each_language_gets_its_own_tools_at_first_and_later(self):
         table = (ROOT / "core/base/language_table.c").read_text()
-        self.assertCountEqual(re.findall(r'\{ \.name = "(?!java-flat)(.*?)"', table), TOOLCHAINS)
+        self.assertCountEqual(re.findall(r'\{ \.name = "(.*?)"', table), TOOLCHAINS)
         for language, toolchain in TOOLCHAINS.items():
             with self.subTest(language):
                 self.assertEqual(self.built_for("--lang", language, language), toolchain)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Java workspaces: both layouts, records, futures and JVM reuse. Only DLAB_SOAK=1 runs the tests that compile."""
+"""Java workspaces: their layout, records, futures and JVM reuse. Only DLAB_SOAK=1 runs the tests that compile."""
 import json
 import os
 import pathlib
@@ -41,22 +41,24 @@ class JavaProject(starters.StarterCase):
         self.assertIn("added the starter's Dlab.java", repairs)
         self.assertNotIn("moved", repairs)
 
-    def test_a_flat_workspace_gets_no_starters_and_keeps_its_files(self):
+    def test_a_flat_workspace_is_refused_and_keeps_its_files(self):
         def files():
             return {path: path.read_bytes() for path in work.rglob("*") if path.is_file() and ".dlab" not in path.parts}
         work = self.flat_workspace()
         before = files()
-        for command in "new --add .", "next raft-kv", "reset unique-ids":
-            self.assertIn("Java without packages", self.dlab(command, cwd=work, status=3))
+        statuses = {"new --add .": 2, "next raft-kv": 3, "reset unique-ids": 2, "test echo": 3, "run echo": 3}
+        for command, status in statuses.items():
+            self.assertRegex(self.dlab(command, cwd=work, status=status), "Java without packages.*guide upgrading")
+        self.assertIn("unique-ids", self.dlab("list", cwd=work))
         self.assertEqual(files(), before)
 
-    def test_flat_work_is_graded_only_with_its_own_sdk(self):
+    def test_flat_work_gets_no_score_with_or_without_its_sdk(self):
         work = self.flat_workspace()
         grade = [word.replace("raft-kv", "unique-ids") for word in GRADE]
-        self.assertIn('"bin/java/unique-ids","Main"', self.dlab(*grade, "java", cwd=self.folder))
-        (work / "Dlab.java").unlink()
-        for submission in "java", "java/unique-ids":
-            self.assertIn("Java without packages", self.dlab(*grade, submission, cwd=self.folder, status=3))
+        for _ in "with", "without":
+            for submission in "java", "java/unique-ids":
+                self.assertIn("Java without packages", self.dlab(*grade, submission, cwd=self.folder, status=3))
+            (work / "Dlab.java").unlink(missing_ok=True)
 
     @compiles
     def test_programs(self):

@@ -81,6 +81,10 @@ class Idioms(Case):
 
 
 class CommonJs(Case):
+    def test_doctor_checks_the_version_of_node(self):
+        self.use_commonjs()
+        self.assertRegex(self.dlab("doctor", status=None), r"node +v\d+")
+
     def test_new_files_follow_the_workspace(self):
         self.use_commonjs()
         (self.work / "package.json").unlink()

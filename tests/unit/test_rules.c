@@ -386,6 +386,27 @@ static void stories_are_judged(void **state)
 		judge(&stories[i]);
 }
 
+/* The key and the type decide, and not how the misfit is worded, even if a value looks like that wording. */
+static void misfits_are_alike_by_key_and_type(void **)
+{
+	static const struct { const char *body, *other; bool is_alike; } cases[] = {
+		{ "{\"a\":[\"x\"],\"b\":[]}", "{\"a\":[1,null],\"b\":[]}", true },
+		{ "{\"a\":[\"it is not 1\"],\"b\":[]}", "{\"a\":[\"x\"],\"b\":[]}", true },
+		{ "{\"a\":[\"x\"],\"b\":[]}", "{\"a\":[],\"b\":[\"x\"]}", false },
+		{ "{\"a\":[\"x\"],\"b\":[]}", "{\"a\":7,\"b\":[]}", false },
+		{ "{\"b\":[]}", "{\"b\":[]}", false },
+		{ "{\"a\":[],\"b\":[]}", "{\"a\":[],\"b\":[]}", false },
+	};
+	struct play *p = xcalloc(1, sizeof *p);
+	arena_init(&p->arena);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_int_equal(call_misfits_alike(p, "read_ok {a:[int] b:[int]}", slice_of(cases[i].body),
+			slice_of(cases[i].other)), cases[i].is_alike);
+	play_forget_json(p);
+	arena_done(&p->arena);
+	free(p);
+}
+
 /* Odd messages have no msg_id, so a node may do what they ask without an answer: none may be a right request. */
 static void no_odd_message_is_right(void **state)
 {
@@ -412,7 +433,8 @@ static void no_odd_message_is_right(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(stories_are_judged), cmocka_unit_test(no_odd_message_is_right),
+		cmocka_unit_test(stories_are_judged), cmocka_unit_test(misfits_are_alike_by_key_and_type),
+		cmocka_unit_test(no_odd_message_is_right),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -39,7 +39,7 @@ static void merge(struct fault_rows *f, const struct lanes *lanes, const struct 
 {
 	struct fault_row *row = &f->row[f->n - 1];
 	struct buf text = BUF_EMPTY, cuts = BUF_EMPTY;
-	bool is_cut = e->arg == FAULT_CUT || e->arg == FAULT_UNCUT;
+	bool is_cut = slice_starts_with(e->text, "cut ") || slice_starts_with(e->text, "uncut ");
 	buf_printf(&text, "%.*s", (int)f->listed, row->text ? row->text : "");
 	if (!is_cut && !slice_eq(buf_as_slice(&text), e->text))
 		buf_printf(&text, "%s%.*s", text.n ? "; " : "", SLICE_ARG(e->text));

@@ -2,12 +2,13 @@
 
 #include <stdlib.h>
 
-#include "docker/shaping.h"
+#include "base/compare.h"
 #include "export/plot.h"
 #include "scenario/run_command.h"
 #include "trace/call_origin.h"
 #include "trace/event_types.h"
 #include "trace/folds.h"
+#include "trace/link_settings.h"
 
 enum { BATCH = 512 };
 
@@ -161,7 +162,8 @@ int survey_clients_at(const struct survey *s, struct source *source, uint64_t se
 /* They have periods of their own. */
 static bool is_cut_or_heal(const struct event *e)
 {
-	return e->kind == EVENT_FAULT && (e->arg == FAULT_CUT || e->arg == FAULT_UNCUT || e->arg == FAULT_HEAL);
+	return e->kind == EVENT_FAULT &&
+		(slice_starts_with(e->text, "cut ") || slice_starts_with(e->text, "uncut ") || slice_is(e->text, "heal"));
 }
 
 static bool is_mark(const struct event *e)
@@ -210,7 +212,7 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 	if (event_is_announcement(e))
 		note_announcement(s, e);
 	note_load(s, e);
-	s->lacks_netem |= e->kind == EVENT_NOTE && shaping_status_lacks_netem(e->text);
+	s->lacks_netem |= e->kind == EVENT_NOTE && slice_find(e->text, NO_NETEM_REMARK);
 }
 
 static void keep_key(struct survey *s)

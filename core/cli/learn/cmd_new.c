@@ -288,7 +288,7 @@ static int begin_added(struct making *m, const char *language, struct err *e)
 	int rc = 0;
 	if (!there)
 		rc = cmd_usage(&cmd_new, "cannot add labs: %s is not a workspace (it has no dlab.json)", m->dir);
-	else if (!m->doc)
+	else if (!m->doc || sdk_check_layout(m->dir, e) != 0)
 		rc = cmd_usage(&cmd_new, "%s", e->text);
 	free(path);
 	if (rc != 0)

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/sdk_version.h"
 #include "learner/study/changes.h"
 #include "cli/command/cmd.h"
 #include "learner/workspace/exercise.h"
@@ -209,6 +210,8 @@ static int reset(struct reset *r, struct err *e)
 		return cmd_usage(&cmd_reset, "not in a workspace (no dlab.json in this folder or its parents)");
 	if (workspace_is_mit(r->w.doc))
 		return cmd_usage(&cmd_reset, "dlab has no starter for a checkout of MIT 6.5840; restore its files with git");
+	if (sdk_check_layout(r->w.root, e) != 0)
+		return cmd_usage(&cmd_reset, "%s", e->text);
 	r->fresh = xasprintf("%s/starter", r->w.state);
 	if (lab_exercise(r->lab))
 		return reset_exercise(r, e);

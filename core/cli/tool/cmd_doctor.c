@@ -46,7 +46,7 @@ enum health { GOOD, WEAK, BAD };
 struct checkup {
 	struct style style;
 	struct workspace w;    /* doc is NULL outside a workspace */
-	const char *language;  /* borrowed: of the workspace; "" outside */
+	const struct language *language; /* of the workspace; or NULL */
 	bool has_sandbox, lacks_language;
 	int weak, bad;
 };
@@ -206,7 +206,7 @@ static bool version_is_least(const char *text, int major, int minor)
 }
 
 struct program {
-	const char *what, *command, *language;
+	const char *what, *command;
 	enum package package;
 	const char *newer; /* how to get a version that is newer than the system's */
 	int major, minor; /* the oldest that will do; 0: any */
@@ -216,7 +216,7 @@ struct program {
 static void check_program(struct checkup *c, const struct program *p)
 {
 	char line[200];
-	bool needed = word_in(c->language, p->language);
+	bool needed = c->language && word_in(p->what, c->language->tools);
 	if (p->on_demand && !needed)
 		return;
 	enum health lacking = needed ? BAD : WEAK;
@@ -236,24 +236,21 @@ static void check_program(struct checkup *c, const struct program *p)
 static void check_programs(struct checkup *c)
 {
 	static const struct program programs[] = {
-		{ .what = "python3", .command = "python3 --version 2>&1", .language = "python", .major = 3, .minor = 8,
+		{ .what = "python3", .command = "python3 --version 2>&1", .major = 3, .minor = 8,
 		  .package = PACKAGE_PYTHON, .newer = "download it from https://www.python.org/downloads/" },
-		{ .what = "cc", .command = "cc --version 2>/dev/null", .language = "c rust rust-make",
-		  .package = PACKAGE_C },
-		{ .what = "make", .command = "make --version 2>/dev/null", .language = "c java java-flat rust-make",
-		  .package = PACKAGE_MAKE },
-		{ .what = "go", .command = "go version 2>/dev/null", .language = "go", .major = 1, .minor = 19,
+		{ .what = "cc", .command = "cc --version 2>/dev/null", .package = PACKAGE_C },
+		{ .what = "make", .command = "make --version 2>/dev/null", .package = PACKAGE_MAKE },
+		{ .what = "go", .command = "go version 2>/dev/null", .major = 1, .minor = 19,
 		  .package = PACKAGE_GO, .newer = "download it from https://go.dev/dl/" },
-		{ .what = "node", .command = "node --version 2>/dev/null", .language = "javascript", .major = 18,
+		{ .what = "node", .command = "node --version 2>/dev/null", .major = 18,
 		  .package = PACKAGE_NODE, .newer = "download it from https://nodejs.org/", .on_demand = true },
-		{ .what = "javac", .command = "javac -version 2>&1", .language = "java java-flat",
+		{ .what = "javac", .command = "javac -version 2>&1",
 		  .major = 17, .package = PACKAGE_JDK, .newer = "download it from https://adoptium.net/", .on_demand = true },
-		{ .what = "java", .command = "java --version 2>/dev/null", .language = "java java-flat",
+		{ .what = "java", .command = "java --version 2>/dev/null",
 		  .major = 17, .package = PACKAGE_JDK, .newer = "download it from https://adoptium.net/", .on_demand = true },
-		{ .what = "rustc", .command = "rustc --version 2>/dev/null", .language = "rust rust-make", .major = 1,
+		{ .what = "rustc", .command = "rustc --version 2>/dev/null", .major = 1,
 		  .minor = 63, .package = PACKAGE_RUST, .newer = "install it with https://rustup.rs/", .on_demand = true },
-		{ .what = "cargo", .command = "cargo --version 2>/dev/null", .language = "rust",
-		  .package = PACKAGE_RUST, .on_demand = true },
+		{ .what = "cargo", .command = "cargo --version 2>/dev/null", .package = PACKAGE_RUST, .on_demand = true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(programs); i++)
 		check_program(c, &programs[i]);
@@ -491,9 +488,8 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_doctor, "this command takes no arguments");
 	if (workspace_open(&c.w, &e) != 0)
 		return cmd_usage(&cmd_doctor, "%s", e.text);
-	c.language = json_get_string(c.w.doc, "language", "");
-	const struct language *layout = language_in_workspace(c.language, c.w.root, c.w.doc);
-	c.language = layout ? layout->name : workspace_is_mit(c.w.doc) ? "go" : c.language;
+	const char *language = workspace_is_mit(c.w.doc) ? "go" : json_get_string(c.w.doc, "language", "");
+	c.language = language_in_workspace(language, c.w.root, c.w.doc);
 	check_all(&c);
 	workspace_close(&c.w);
 	if (c.bad)

@@ -23,17 +23,12 @@ int java_submission_prepare(struct intake *in, const json_t *entry, struct err *
 {
 	if (!starter_kit_has_build(in, "java", "java.mk", json_get(entry, "build")))
 		return 0;
-	const char *starter = path_join(&in->arena, in->starters, "java");
-	struct file_list files = file_list_tree(&in->arena, starter);
+	struct file_list files = file_list_tree(&in->arena, path_join(&in->arena, in->starters, "java"));
 	for (size_t i = 0; i < files.n; i++) {
 		const char *file = files.path[i];
-		if ((!path_is_java_sdk(file) && strcmp(file, "java.mk") != 0) || file_exists(intake_path(in, file)))
-			continue;
-		if (file_copy_new(path_join(&in->arena, starter, file), intake_path(in, file), e) != 0)
+		bool is_needed = path_is_java_sdk(file) || strcmp(file, "java.mk") == 0;
+		if (is_needed && !file_exists(intake_path(in, file)) && starter_kit_add(in, "java", file, "", e) != 0)
 			return -1;
-		file_list_add(&in->arena, &in->files, file);
-		file_list_add(&in->arena, &in->added, path_name(file));
-		intake_repaired(in, "added the starter's %s", path_name(file));
 	}
 	return 0;
 }

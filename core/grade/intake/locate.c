@@ -258,22 +258,32 @@ static int move_to_folder(struct intake *in, const char *main_file, const char *
 	return 0;
 }
 
-static int move_to_lab_folder(struct intake *in, const char *main_file, struct err *e)
+/* The folder that would be the workspace, if this were the lab's main file in it. */
+static const char *workspace_of(struct intake *in, const char *file, bool is_java, bool is_cargo_member)
 {
-	return move_to_folder(in, main_file, in->lab, e);
+	const char *folder = path_parent(&in->arena, file);
+	if (is_java) {
+		const char *project = java_submission_project_of(in, file);
+		in->guessed |= !project; /* it may declare another package, or have lost some that it imports */
+		return project ? project : folder;
+	}
+	if (is_cargo_member)
+		folder = path_parent(&in->arena, folder);
+	else if (word_in(path_extension(file), ".rs")) /* its edition and dependencies are unknown */
+		in->guessed |= word_in(path_name(folder), "src") || intake_find(in, "Cargo.toml");
+	return locate_is_named(path_name(folder), in->lab) ? path_parent(&in->arena, folder) : folder;
 }
 
-static int infer_java_project(struct intake *in, const char *file, const char *reason, json_t **entry, struct err *e)
+static int infer_script_entry(struct intake *in, const char *file, json_t **entry, struct err *e)
 {
-	const char *project = java_submission_project_of(in, file);
-	const char *folder = project ? project : path_parent(&in->arena, file);
-	enter_folder(in, folder);
-	file += *folder ? strlen(folder) + 1 : 0;
-	intake_repaired(in, "used the default command for %s, because %s", file, reason);
-	in->guessed |= !project; /* it may declare another package, or have lost some that it imports */
-	*entry = starter_kit_entry(in, "java");
-	return *entry ? move_to_folder(in, file, java_submission_folder(in), e) :
-		err_set(e, "there is no default command for %s", file);
+	const char *interpreter = "ruby";
+	if (word_in(path_extension(file), ".py"))
+		interpreter = "python3";
+	if (word_in(path_extension(file), ".js"))
+		interpreter = "node";
+	bool must_move = !strchr(file, '/') && starter_kit_needs_parent(in, file);
+	*entry = json_pack("{s:[s, s]}", "run", interpreter, must_move ? path_join(&in->arena, in->lab, file) : file);
+	return must_move ? move_to_folder(in, file, in->lab, e) : 0;
 }
 
 static int infer_entry(struct intake *in, const char *reason, json_t **entry, struct err *e)
@@ -285,38 +295,19 @@ static int infer_entry(struct intake *in, const char *reason, json_t **entry, st
 		err_set(e, "%s (%s)", detail.text, reason);
 		return rc;
 	}
-	const char *layout = starter_kit_language(in, file);
-	if (layout && strcmp(layout, "java") == 0)
-		return infer_java_project(in, file, reason, entry, e);
-	if (layout && strcmp(layout, "java-flat") == 0)
-		return err_set(e, FLAT_JAVA_REFUSAL);
-	const char *folder = path_parent(&in->arena, file), *extension = path_extension(file);
 	bool is_member = cargo_submission_is_member(in, file);
-	if (is_member)
-		folder = path_parent(&in->arena, folder);
-	else if (word_in(extension, ".rs")) /* its edition and dependencies are unknown */
-		in->guessed |= word_in(path_name(folder), "src") || intake_find(in, "Cargo.toml");
-	if (locate_is_named(path_name(folder), in->lab))
-		folder = path_parent(&in->arena, folder);
+	const char *language = is_member ? "rust" : starter_kit_language(in, file);
+	bool is_java = word_in(path_extension(file), ".java");
+	const char *folder = workspace_of(in, file, is_java, is_member);
 	enter_folder(in, folder);
 	file += *folder ? strlen(folder) + 1 : 0;
 	intake_repaired(in, "used the default command for %s, because %s", file, reason);
-	if (is_member) {
-		*entry = starter_kit_entry(in, "rust");
-		return *entry ? 0 : err_set(e, "there is no default command for %s", file);
-	}
-	const char *language = starter_kit_language(in, file);
-	if (!strchr(file, '/') && starter_kit_needs_parent(in, file)) {
-		*entry = json_pack("{s:[s, s]}", "run", "node", path_join(&in->arena, in->lab, file));
-		return move_to_lab_folder(in, file, e);
-	}
-	if (!language) {
-		const char *interpreter = word_in(extension, ".py") ? "python3" : word_in(extension, ".js") ? "node" : "ruby";
-		*entry = json_pack("{s:[s, s]}", "run", interpreter, file);
-		return 0;
-	}
+	if (!language)
+		return infer_script_entry(in, file, entry, e);
 	*entry = starter_kit_entry(in, language);
-	return *entry ? move_to_lab_folder(in, file, e) : err_set(e, "there is no default command for %s", file);
+	if (!*entry)
+		return err_set(e, "there is no default command for %s", file);
+	return is_member ? 0 : move_to_folder(in, file, is_java ? java_submission_folder(in) : in->lab, e);
 }
 
 static int write_config(struct intake *in, json_t *doc, json_t *entry, struct err *e)
@@ -339,6 +330,8 @@ int locate_work(struct intake *in, struct err *e)
 		return -1;
 	if (!config && intake_find(in, "labrpc.go"))
 		return err_set(e, "dlab cannot grade a checkout of MIT 6.5840; run `dlab test raft` in it instead");
+	if (starter_kit_is_flat_java(in))
+		return err_set(e, FLAT_JAVA_REFUSAL);
 	json_t *doc = config ? read_config(in, config, &reason) : NULL;
 	json_t *entry = json_get(json_get(doc, "labs"), in->lab), *inferred = NULL;
 	int rc = 0;

@@ -24,7 +24,7 @@ int starter_kit_make(const char *folder, const char *course, struct err *e)
 	int rc = folder_make(folder, e);
 	for (size_t i = 0; language_at(i) && rc == 0; i++) {
 		char *workspace = xasprintf("%s/%s", folder, language_at(i)->name);
-		rc = language_at(i)->template ? make_workspace(workspace, language_at(i)->name, course, e) : 0;
+		rc = make_workspace(workspace, language_at(i)->name, course, e);
 		free(workspace);
 	}
 	return rc;
@@ -73,8 +73,6 @@ const char *starter_kit_language(struct intake *in, const char *file)
 		return word_in(path_extension(file), ".c") ? "c" : "go";
 	if (strcmp(path_name(file), "Main.java") == 0 && intake_file_mentions(in, file, "import dlab."))
 		return "java";
-	if (strcmp(path_name(file), "Main.java") == 0 && intake_file_mentions(in, file, "new Dlab("))
-		return "java-flat";
 	return strcmp(path_name(file), "main.rs") == 0 && intake_file_mentions(in, file, "dlab::") ? "rust-make" : NULL;
 }
 
@@ -83,19 +81,21 @@ bool starter_kit_needs_parent(struct intake *in, const char *file)
 	return word_in(path_extension(file), ".js") && intake_file_mentions(in, file, "../dlab");
 }
 
-static bool sources_mention(struct intake *in, const char *extensions, const char *phrase)
+/* `phrases` are separated by "|". */
+static bool sources_mention(struct intake *in, const char *extensions, const char *phrases)
 {
-	for (size_t i = 0; i < in->files.n; i++)
-		if (word_in(path_extension(in->files.path[i]), extensions) &&
-		    intake_file_mentions(in, in->files.path[i], phrase))
-			return true;
+	char *rest = arena_printf(&in->arena, "%s", phrases);
+	for (const char *phrase; (phrase = strsep(&rest, "|"));)
+		for (size_t i = 0; i < in->files.n; i++)
+			if (word_in(path_extension(in->files.path[i]), extensions) &&
+			    intake_file_mentions(in, in->files.path[i], phrase))
+				return true;
 	return false;
 }
 
-static bool lacks_flat_java_sdk(struct intake *in)
+bool starter_kit_is_flat_java(struct intake *in)
 {
-	return sources_mention(in, ".java", "new Dlab(") && !sources_mention(in, ".java", "import dlab.") &&
-		!(intake_find(in, "Dlab.java") && intake_find(in, "Json.java") && intake_find(in, "java.mk"));
+	return sources_mention(in, ".java", "new Dlab(") && !sources_mention(in, ".java", "import dlab.|package dlab;");
 }
 
 /* Python searches the script's own folder for modules. */
@@ -108,50 +108,30 @@ static const char *script_folder(struct intake *in, const json_t *entry)
 	return "";
 }
 
+int starter_kit_add(struct intake *in, const char *language, const char *file, const char *folder, struct err *e)
+{
+	const char *from = arena_printf(&in->arena, "%s/%s/%s", in->starters, language, file);
+	const char *to = path_join(&in->arena, folder, file);
+	if (file_copy_new(from, intake_path(in, to), e) != 0)
+		return -1;
+	file_list_add(&in->arena, &in->files, to);
+	file_list_add(&in->arena, &in->added, path_name(file));
+	intake_repaired(in, "added the starter's %s", path_name(file));
+	return 0;
+}
+
 int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 {
-	static const struct { const char *language, *file, *tool, *extensions, *phrase; } parts[] = {
-		{ "python", "dlab.py", NULL, ".py", "import dlab" },
-		{ "python", "dlab.py", NULL, ".py", "from dlab " },
-		{ "python", "dlab.py", NULL, ".py", "dlab.Node" },
-		{ "python", "dlab_validate.py", NULL, ".py", "dlab_validate" },
-		{ "c", "dlab.h", NULL, ".c .h", "dlab.h" },
-		{ "c", "dlab_hmac.h", NULL, ".c .h", "dlab_hmac.h" },
-		{ "c", "dlab_validate.h", NULL, ".c .h", "dlab_validate.h" },
-		{ "c", "dlab_containers.h", NULL, ".c .h", "dlab_containers.h" },
-		{ "c", "Makefile", "make", ".c", "main" },
-		{ "go", "dlab.go", "go", ".go", "\"dlab\"" },
-		{ "go", "go.mod", "go", ".go", "package main" },
-		{ "go", "dlab_validate.go", "go", ".go", ".RejectMalformed(" },
-		{ "javascript", "dlab.js", NULL, ".js", "from \"../dlab" },
-		{ "javascript", "dlab.js", NULL, ".js", "from '../dlab" },
-		{ "javascript", "package.json", NULL, ".js", "from \"../dlab" },
-		{ "javascript", "package.json", NULL, ".js", "from '../dlab" },
-		{ "javascript-commonjs", "dlab.js", NULL, ".js", "../dlab" },
-		{ "rust", "dlab.rs", "rust.mk", ".rs", "fn main" },
-		{ "rust", "dlab_json.rs", "rust.mk", ".rs", "fn main" },
-		{ "rust-make", "rust.mk", "rust.mk", ".rs", "fn main" },
-		{ "rust", "dlab.rs", "cargo", ".toml", "path = \"dlab.rs\"" },
-		{ "rust", "dlab_json.rs", NULL, ".rs", "mod dlab_json;" },
-		{ "rust", "dlab_convert.rs", NULL, ".rs", "mod dlab_convert;" },
-		{ "rust", "dlab_hmac.rs", NULL, ".rs", "mod dlab_hmac;" },
-	};
-	struct slice tool = slice_of(starter_kit_build_tool(json_get(entry, "build")));
-	if (slice_is(tool, "java.mk") && lacks_flat_java_sdk(in))
-		return err_set(e, FLAT_JAVA_REFUSAL);
-	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
-		const char *file = parts[i].file;
-		if ((parts[i].tool && !slice_is(tool, parts[i].tool)) || intake_find(in, file) ||
-		    !sources_mention(in, parts[i].extensions, parts[i].phrase))
-			continue;
-		const char *from = arena_printf(&in->arena, "%s/%s/%s", in->starters, parts[i].language, file);
-		const char *to = path_join(&in->arena, word_in(path_extension(file), ".py") ? script_folder(in, entry) : "",
-			file);
-		if (file_copy_new(from, intake_path(in, to), e) != 0)
-			return -1;
-		file_list_add(&in->arena, &in->files, to);
-		file_list_add(&in->arena, &in->added, file);
-		intake_repaired(in, "added the starter's %s", file);
-	}
+	const char *tool = starter_kit_build_tool(json_get(entry, "build"));
+	const struct language *l;
+	for (size_t i = 0; (l = language_at(i)); i++)
+		for (const struct needed_file *file = l->needed; file->name; file++) {
+			if ((file->tool && strcmp(tool, file->tool) != 0) || intake_find(in, file->name) ||
+			    !sources_mention(in, file->endings ? file->endings : l->ending, file->phrases))
+				continue;
+			const char *folder = word_in(path_extension(file->name), ".py") ? script_folder(in, entry) : "";
+			if (starter_kit_add(in, l->name, file->name, folder, e) != 0)
+				return -1;
+		}
 	return 0;
 }

@@ -30,17 +30,17 @@ struct applied_promise {
 #define PAPER "Raft (extended version), section "
 
 static const struct wording
-	odd_report = { "Reporting: reports are complete", "the lab's guide, Reports", "{x}", "{a} reported {y}: {z}",
+	odd_report = { "Reporting: reports are complete", SOURCE_GUIDE ", Reports", "{x}", "{a} reported {y}: {z}",
 		"find where {a} builds this report. Using one function for all reports keeps them consistent",
 		.kind = FINDING_OTHER, .property = "reporting", .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "sent a malformed report") } },
-	refused = { "Definite errors: a rejected command is never applied", "the lab's guide, Errors; " PAPER "8",
+	refused = { "Definite errors: a rejected command is never applied", SOURCE_GUIDE ", Errors; " PAPER "8",
 		"no node ever applies {x}, which was rejected with a definite error at {@a}",
 		"{a} replied {y} at {@a}, but {b} applied the command at index {0} at {@b}",
 		"had {a} already appended or forwarded the command at {@a}? If so, another leader could still commit it",
 		.kind = FINDING_SAFETY, .property = "definite errors", .subject = SUBJECT("log index", "{0}", 'c'),
 		.claims = { CLAIM_WRONG('a', "refused the command"), CLAIM('b', "applied it") } },
-	odd_promise = { "Reply format: propose_ok has an index and a digest", "the lab's guide, part 2",
+	odd_promise = { "Reply format: propose_ok has an index and a digest", SOURCE_GUIDE ", part 2",
 		"{\"type\":\"propose_ok\",\"index\":7,\"digest\":...} with integer values", "{b} replied {x}",
 		"the digest is the state machine's value right after this command. Does {b} keep it, and reply with it?",
 		.kind = FINDING_OTHER, .property = "correct replies", .subject = SUBJECT("request", "propose", 'a'),
@@ -75,7 +75,7 @@ static const struct wording
 		"find the message that delivered entry {1} to {b}. Did {b} check prev_log_index and prev_log_term?",
 		.kind = FINDING_SAFETY, .property = "log order", .subject = SUBJECT("log index", "{1}", 0),
 		.claims = { CLAIM('a', "applied {0} with term {2}"), CLAIM_WRONG('b', "applied it with term {3}") } },
-	invented = { "Validity: only proposed commands are applied", "the lab's guide, Rules",
+	invented = { "Validity: only proposed commands are applied", SOURCE_GUIDE ", Rules",
 		"every applied command is either null or was proposed by a client",
 		"{a} applied {x} at index {0} at {@a}, but no client proposed it",
 		"which request created entry {0}? Reject a propose without a command, and use null as the command of a no-op "

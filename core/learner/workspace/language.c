@@ -28,19 +28,6 @@ static bool uses_makefile(const char *root, const json_t *doc, const char *name)
 	return uses;
 }
 
-static bool uses_commands_of(const struct language *l, const json_t *doc)
-{
-	const char *lab;
-	json_t *labs = json_get(doc, "labs"), *entry;
-	bool uses = false;
-	json_object_foreach(labs, lab, entry) {
-		json_t *usual = language_entry(l, lab, "");
-		uses |= json_equal(json_get(usual, "build"), json_get(entry, "build"));
-		json_decref(usual);
-	}
-	return uses;
-}
-
 const struct language *language_in_workspace(const char *name, const char *root, const json_t *doc)
 {
 	if (strcmp(name, "javascript") == 0 && commonjs_is_used(root))
@@ -49,8 +36,7 @@ const struct language *language_in_workspace(const char *name, const char *root,
 	for (size_t i = 0; l && language_at(i); i++) {
 		const struct language *earlier = language_at(i);
 		if (earlier->makefile && strcmp(earlier->folder, name) == 0 &&
-		    (uses_makefile(root, doc, earlier->makefile) || uses_commands_of(earlier, doc) ||
-		     (l->cargo && cargo_is_foreign(root))))
+		    (uses_makefile(root, doc, earlier->makefile) || (l->cargo && cargo_is_foreign(root))))
 			return earlier;
 	}
 	return l;
@@ -197,8 +183,6 @@ static int write_starter(const char *home, const struct language *l, const struc
 int starter_make(const char *home, const struct language *l, const struct lab *lab, bool challenge, const char *to,
 	struct err *e)
 {
-	if (!l->template)
-		return err_set(e, FLAT_JAVA_REFUSAL);
 	challenge |= course_requires_challenge(lab, SLICE_NONE);
 	char *folder = catalogue_folder(home, lab->id);
 	const char *own = lab->calls && !l->makefile && !l->commonjs ? l->name : l->folder; /* raw sockets need no SDK */

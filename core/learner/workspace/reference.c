@@ -206,7 +206,7 @@ int reference_lines(const struct reference *r, size_t *lines, struct err *e)
 	for (size_t i = 0; i < r->n && rc == 0; i++) {
 		text.n = 0;
 		rc = reference_read(r, i, &text, e);
-		*lines += rc == 0 ? count_lines(buf_as_slice(&text), strcmp(r->language->name, "python") == 0) : 0;
+		*lines += rc == 0 ? count_lines(buf_as_slice(&text), r->language->syntax->is_indented) : 0;
 	}
 	buf_done(&text);
 	return rc;

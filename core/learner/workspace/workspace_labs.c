@@ -70,7 +70,7 @@ int workspace_write(const char *folder, const json_t *doc, struct err *e)
 
 int workspace_copy_sdk(const char *home, const struct language *language, const char *folder, struct err *e)
 {
-	int rc = language->template ? 0 : err_set(e, FLAT_JAVA_REFUSAL);
+	int rc = 0;
 	for (const struct sdk_file *f = language->sdk; f->from && rc == 0; f++) {
 		char *from = xasprintf("%s/core/sdk/%s", home, f->from), *to = xasprintf("%s/%s", folder, f->to);
 		if (!file_exists(to) && !(f->optional && !file_exists(from))) {
@@ -190,6 +190,8 @@ static int need_lab(struct workspace *w, const struct lab *lab, bool may_restore
 	const struct language *language = language_in_workspace(json_get_string(w->doc, "language", ""), w->root, w->doc);
 	if (!language || lab_has_servers(lab))
 		return 0;
+	if (sdk_check_layout(w->root, e) != 0)
+		return -1;
 	workspace_lock(w);
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
 	char *folder = language_lab_folder(language, w->root, lab->id);

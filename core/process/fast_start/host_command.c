@@ -2,7 +2,9 @@
 
 #include <stdlib.h>
 
+#include "base/file_list.h"
 #include "base/files.h"
+#include "base/language_table.h"
 #include "base/workspace.h"
 
 static bool runs(char *const *argv, const char *program)
@@ -60,16 +62,6 @@ static char **java_host(char *const *argv, const char *cwd)
 
 /* --- JavaScript --- */
 
-bool is_node_script(const char *path)
-{
-	static const char *const endings[] = { ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts" };
-	const char *ending = strrchr(path, '.');
-	for (size_t i = 0; ending && i < ARRAY_LEN(endings); i++)
-		if (strcmp(ending, endings[i]) == 0)
-			return true;
-	return false;
-}
-
 /* The host works only with the SDK, which is beside the script or in a folder above it. */
 static bool has_javascript_sdk(const char *script, const char *cwd)
 {
@@ -91,7 +83,7 @@ static char **javascript_host(char *const *argv, const char *cwd, const char *no
 	if (!(runs(argv, "node") || runs(argv, "nodejs")) || !argv[1] || argv[1][0] == '-' || getenv("NODE_OPTIONS") ||
 		getenv("NODE_V8_COVERAGE") || getenv("NODE_DEBUG") || getenv("NODE_PRESERVE_SYMLINKS"))
 		return NULL;
-	if (!is_node_script(argv[1]) || !has_javascript_sdk(argv[1], cwd))
+	if (!word_in(path_extension(argv[1]), NODE_SCRIPT_ENDINGS) || !has_javascript_sdk(argv[1], cwd))
 		return NULL;
 	char *home = dlab_home(&(struct err){ "" }), *path = xasprintf("%s" NODE_HOST_FOLDER "/host.cjs", home ? home : "");
 	char *mounted = node_host ? xasprintf("%s/host.cjs", node_host) : NULL;

@@ -66,7 +66,5 @@ int64_t runtime_pool_cpu_ns(const struct runtime_pool *);
 /* argv[0] is an absolute path. `node_host` is where the node sees NODE_HOST_FOLDER; NULL: where it is.
  * The result is owned by the caller (command_free); NULL if there is no such host. */
 char **host_command(char *const *argv, const char *cwd, const char *node_host);
-/* Whether the path is that of a JavaScript or TypeScript file. */
-bool is_node_script(const char *path);
 
 #endif
