@@ -172,15 +172,18 @@ class Launcher(Case):
 class Installer(Case):
     """tests/tools/toolchain.sh install, without micromamba or with a stand-in."""
 
-    def install(self, status):
+    def install(self, status, prefix="prefix"):
         for name in "sh", "dirname", "mkdir", "readlink", "mktemp", "rm":
             if not (self.folder / name).exists():
                 (self.folder / name).symlink_to(shutil.which(name))
-        return run(ROOT / "tests/tools/toolchain.sh", "install", self.folder / "prefix", status=status,
+        return run(ROOT / "tests/tools/toolchain.sh", "install", self.folder / prefix, status=status,
                    env={"PATH": str(self.folder)})
 
     def test_it_says_where_to_get_micromamba(self):
         self.assertRegex(self.install(1), "needs micromamba.*https://")
+
+    def test_it_refuses_a_path_in_which_gcc_could_not_link(self):
+        self.assertIn("the path has a space", self.install(1, "my tools"))
 
     def test_it_replaces_only_its_own_commands(self):
         write_program(self.folder / "micromamba", "#!/bin/sh\nexit 1\n")
