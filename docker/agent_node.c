@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/pass.h"
 #include "process/listening_ports.h"
 #include "trace/event_types.h"
@@ -237,10 +238,7 @@ static void hold(struct agent *a, int src, uint64_t k, struct slice body)
 			report_text(&a->report, "lost", "%d %llu %d", src, (unsigned long long)k, DROP_FULL);
 		return;
 	}
-	if (a->held_n == a->held_cap) {
-		a->held_cap = a->held_cap ? a->held_cap * 2 : 16;
-		a->held = xrealloc(a->held, a->held_cap * sizeof *a->held);
-	}
+	a->held = heap_room(a->held, a->held_n, &a->held_cap, sizeof *a->held);
 	char *copy = xmalloc(body.n + 1);
 	memcpy(copy, body.s, body.n);
 	a->held[a->held_n++] = (struct held){ .src = src, .k = k, .body = copy, .n = body.n };

@@ -44,9 +44,9 @@ static inline size_t array_enlarge(size_t n, size_t *cap, size_t size)
 
 /* Both do `list[n++] = value`. The value is computed first, so it may refer to the array and to its old length. */
 #define ARENA_APPEND(arena, list, n, cap, ...) \
-	ARRAY_APPEND(list, n, arena_room(arena, (void *)(list), n, &(cap), sizeof(typeof(*(list)))), __VA_ARGS__)
+	ARRAY_APPEND(list, n, arena_room(arena, (void *)(list), (size_t)(n), &(cap), sizeof(typeof(*(list)))), __VA_ARGS__)
 #define HEAP_APPEND(list, n, cap, ...) \
-	ARRAY_APPEND(list, n, heap_room((void *)(list), n, &(cap), sizeof(typeof(*(list)))), __VA_ARGS__)
+	ARRAY_APPEND(list, n, heap_room((void *)(list), (size_t)(n), &(cap), sizeof(typeof(*(list)))), __VA_ARGS__)
 
 #define ARRAY_APPEND(list, n, with_room, ...) \
 	do { \

@@ -8,13 +8,13 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "array.h"
 #include "compare.h"
 #include "language_table.h"
 
 void file_list_add(struct arena *a, struct file_list *list, const char *path)
 {
-	list->path = arena_room(a, list->path, list->n, &list->cap, sizeof *list->path);
-	list->path[list->n++] = arena_printf(a, "%s", path);
+	ARENA_APPEND(a, list->path, list->n, list->cap, arena_printf(a, "%s", path));
 }
 
 struct file_list file_list_sorted(struct file_list list)

@@ -7,6 +7,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -181,7 +182,8 @@ int64_t tree_bytes(const char *path, int64_t most)
 static bool add_length(void *ctx, int, const char *, const struct stat *st)
 {
 	int64_t *bytes = ctx, length = S_ISREG(st->st_mode) ? (int64_t)st->st_size : 0;
-	*bytes = length > INT64_MAX - *bytes ? INT64_MAX : *bytes + length; /* sparse files can be that long */
+	if (ckd_add(bytes, *bytes, length)) /* sparse files can be that long */
+		*bytes = INT64_MAX;
 	return true;
 }
 

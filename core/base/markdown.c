@@ -6,6 +6,7 @@
 #include <md4c.h>
 #include <stdlib.h>
 
+#include "array.h"
 #include "text.h"
 
 enum { MARK = 1, HARD_BREAK = 2, GLUE = 3, LOOK_BASE = '@', LOOK_BOLD = 1, LOOK_CODE = 2, DEPTH_MAX = 16,
@@ -44,7 +45,7 @@ struct markdown {
 	struct buf footnotes;      /* owned; the addresses of the block at hand, as inline text */
 	int links;                 /* how many have a footnote so far */
 	struct row *rows;          /* owned; of the table at hand */
-	size_t rows_n;
+	size_t rows_n, rows_cap;
 	int columns, column;
 	MD_ALIGN align[COLUMNS_MAX];
 };
@@ -335,8 +336,7 @@ static void end_item(struct markdown *m)
 
 static void begin_row(struct markdown *m)
 {
-	m->rows = xrealloc(m->rows, (m->rows_n + 1) * sizeof *m->rows);
-	m->rows[m->rows_n++] = (struct row){ 0 };
+	HEAP_APPEND(m->rows, m->rows_n, m->rows_cap, (struct row){ 0 });
 	m->column = 0;
 }
 
@@ -474,6 +474,7 @@ static void end_table(struct markdown *m)
 			buf_done(&m->rows[r].cell[c]);
 	free(m->rows);
 	m->rows = NULL;
+	m->rows_cap = 0;
 	m->rows_n = 0;
 	m->columns = 0;
 	m->blank_due = true;

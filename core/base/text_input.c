@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "array.h"
 #include "compare.h"
 #include "encoding.h"
 #include "files.h"
@@ -29,10 +30,8 @@ static void append_word(struct text_input *in, char separator, struct slice word
 {
 	if (in->words++)
 		buf_char(&in->text, separator);
-	if (!in->pages || in->text.n + word.n - in->page_start[in->pages - 1] > PAGE_BYTES) {
-		in->page_start = xrealloc(in->page_start, (size_t)(in->pages + 1) * sizeof *in->page_start);
-		in->page_start[in->pages++] = in->text.n;
-	}
+	if (!in->pages || in->text.n + word.n - in->page_start[in->pages - 1] > PAGE_BYTES)
+		HEAP_APPEND(in->page_start, in->pages, in->page_cap, in->text.n);
 	buf_slice(&in->text, word);
 }
 

@@ -14,6 +14,7 @@ struct text_input {
 	struct buf text;    /* owned; UTF-8 */
 	size_t *page_start; /* owned; offsets in the text */
 	int64_t pages, words;
+	size_t page_cap;
 };
 
 /* Appends a file, in any encoding that encoding.h reads. */

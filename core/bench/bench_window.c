@@ -1,6 +1,7 @@
 
 #include <math.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "judge/play/live/live_load.h"
 #include "judge/play/live/monitor.h"
@@ -38,9 +39,7 @@ static int64_t latency_of(const struct bench_window *w, const struct op *op)
 static void count_outcome(struct bench_window *w, const struct op *op)
 {
 	if (op_has_result(op)) {
-		w->latency_ns = arena_room(play_arena(w->play), w->latency_ns, w->successes, &w->latency_cap,
-			sizeof *w->latency_ns);
-		w->latency_ns[w->successes++] = latency_of(w, op);
+		ARENA_APPEND(play_arena(w->play), w->latency_ns, w->successes, w->latency_cap, latency_of(w, op));
 		w->last_success_ns = op->return_ns;
 		w->all_successes++;
 		w->error_results += op->status != OP_OK;

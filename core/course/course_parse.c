@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/file_list.h"
 #include "base/text.h"
 #include "judge/play/scenario_test.h"
@@ -273,16 +274,14 @@ static int add_manual(struct parser *p, char *value, struct err *e)
 		return err_set(e, "the name \"%s\" is already in use; choose another one", item.name);
 	if (a->manual_n == MANUAL_MAX)
 		return err_set(e, "an assignment has at most %d manually graded items", MANUAL_MAX);
-	a->manual = arena_room(&p->course->arena, a->manual, a->manual_n, &p->manual_cap, sizeof item);
-	a->manual[a->manual_n++] = item;
+	ARENA_APPEND(&p->course->arena, a->manual, a->manual_n, p->manual_cap, item);
 	return 0;
 }
 
 static void append_extension(struct parser *p, struct extension x)
 {
 	struct assignment *a = p->at;
-	a->extensions = arena_room(&p->course->arena, a->extensions, a->extensions_n, &p->extensions_cap, sizeof x);
-	a->extensions[a->extensions_n++] = x;
+	ARENA_APPEND(&p->course->arena, a->extensions, a->extensions_n, p->extensions_cap, x);
 }
 
 static int set_due(struct parser *p, char *value, struct err *e)
@@ -327,8 +326,8 @@ static int add_scenario(struct parser *p, char *value, bool hidden, struct err *
 		return expected("one file whose name ends in " SCENARIO_EXTENSION, value, e);
 	if (a->scenarios_n == SCENARIO_TESTS_MAX)
 		return err_set(e, "an assignment has at most %d scenario tests", SCENARIO_TESTS_MAX);
-	a->scenarios = arena_room(&p->course->arena, a->scenarios, a->scenarios_n, &p->scenarios_cap, sizeof *a->scenarios);
-	a->scenarios[a->scenarios_n++] = (struct course_scenario){ .path = path, .hidden = hidden, .line = p->line };
+	ARENA_APPEND(&p->course->arena, a->scenarios, a->scenarios_n, p->scenarios_cap,
+		(struct course_scenario){ .path = path, .hidden = hidden, .line = p->line });
 	return 0;
 }
 
@@ -376,8 +375,7 @@ static int add_standing_extension(struct parser *p, char *value, char *when, str
 	for (size_t i = 0; i < p->standing_n; i++)
 		if (strcasecmp(p->standing[i].who, x.who) == 0)
 			return err_set(e, "line %d already has an extension for this student", p->standing[i].line);
-	p->standing = arena_room(&p->course->arena, p->standing, p->standing_n, &p->standing_cap, sizeof x);
-	p->standing[p->standing_n++] = x;
+	ARENA_APPEND(&p->course->arena, p->standing, p->standing_n, p->standing_cap, x);
 	return 0;
 }
 

@@ -8,6 +8,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/file_list.h"
 #include "base/files.h"
 #include "scenario/node_names.h"
@@ -214,12 +215,11 @@ static struct compose_port port_of(int node, const json_t *definition)
 
 static void add_ports(struct compose_project *p)
 {
+	size_t cap = 0;
 	for (int node = 0; node < p->nodes; node++) {
 		const json_t *ports = json_get(p->node[node].definition, "ports");
-		for (size_t i = 0; i < json_array_size(ports); i++) {
-			p->port = xrealloc(p->port, (size_t)(p->ports + 1) * sizeof *p->port);
-			p->port[p->ports++] = port_of(node, json_array_get(ports, i));
-		}
+		for (size_t i = 0; i < json_array_size(ports); i++)
+			HEAP_APPEND(p->port, p->ports, cap, port_of(node, json_array_get(ports, i)));
 	}
 }
 

@@ -1,5 +1,6 @@
 #include "compose_pods.h"
 
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -58,8 +59,10 @@ static int64_t take_timestamp(struct slice *line)
 	if (!fraction || text[sizeof text - 2] != 'Z')
 		return 0;
 	*line = (struct slice){ line->s + sizeof text, line->n - sizeof text };
-	int64_t seconds = timegm(&time);
-	return seconds > 0 && seconds < INT64_MAX / NS_PER_S - 1 ? seconds * NS_PER_S + strtol(fraction, NULL, 10) : 0;
+	int64_t ns;
+	if (ckd_mul(&ns, timegm(&time), NS_PER_S) || ns <= 0 || ckd_add(&ns, ns, strtol(fraction, NULL, 10)))
+		return 0;
+	return ns;
 }
 
 static void report_log_line(struct compose_watch *w, int node, struct slice line)

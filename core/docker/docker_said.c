@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-enum { FIRST_CAP = 256 };
+#include "base/array.h"
 
 static bool earlier(const struct said *a, const struct said *b)
 {
@@ -18,10 +18,7 @@ static void swap(struct said *a, struct said *b)
 
 void said_put(struct said_heap *h, struct said s)
 {
-	if (h->n == h->cap) {
-		h->cap = h->cap ? 2 * h->cap : FIRST_CAP;
-		h->said = xrealloc(h->said, h->cap * sizeof *h->said);
-	}
+	h->said = heap_room(h->said, h->n, &h->cap, sizeof *h->said);
 	if (h->held_ns[s.node] && s.t_ns < h->held_ns[s.node])
 		s.t_ns = h->held_ns[s.node];
 	size_t i = h->n++;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
+#include "base/array.h"
 #include "trace/proto.h"
 
 enum { HEAD = 8, STDOUT_FRAME = 1, READ_ROOM = 64 << 10 };
@@ -58,10 +59,7 @@ static void add_bytes(struct line_buf *b, const char *s, size_t n)
 {
 	if (b->at == b->n)
 		b->at = b->n = b->seen = 0;
-	if (b->cap - b->n < n) {
-		b->cap = 2 * (b->n + n);
-		b->s = xrealloc(b->s, b->cap);
-	}
+	b->s = heap_room(b->s, b->n + n, &b->cap, 1);
 	memcpy(b->s + b->n, s, n);
 	b->n += n;
 }

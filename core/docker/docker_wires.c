@@ -2,8 +2,9 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
+
 enum {
-	FIRST_CAP = 256,
 	GRACE_MS = 300,       /* how long beyond its delay a message may take where something drops messages */
 	LONG_GRACE_MS = 3000, /* and where nothing does: then it is only late, on a busy machine */
 };
@@ -36,11 +37,7 @@ struct event wire_event(const struct wire *w, int64_t now_ns, int src, int kind,
 
 static void push(struct wires *s, struct wire w)
 {
-	if (s->n == s->cap) {
-		s->cap = s->cap ? 2 * s->cap : FIRST_CAP;
-		s->wire = xrealloc(s->wire, s->cap * sizeof *s->wire);
-	}
-	s->wire[s->n++] = w;
+	HEAP_APPEND(s->wire, s->n, s->cap, w);
 }
 
 void wires_add(struct wires *s, uint64_t k, struct wire w)

@@ -1,3 +1,4 @@
+#include "base/array.h"
 #include "judge/lab/phase.h"
 #include "explorer.h"
 
@@ -139,11 +140,10 @@ static void batch_done(struct batch *b)
 /* `before` is the schedule that listed the entry. Without an entry it is the whole schedule, or NULL for a storm. */
 static void plan(struct batch *b, const char *before, const json_t *entry)
 {
-	b->run = arena_room(&b->arena, b->run, b->n, &b->cap, sizeof *b->run);
-	b->run[b->n++] = (struct planned_run){ .entry = entry, .after = b->at,
+	ARENA_APPEND(&b->arena, b->run, b->n, b->cap, (struct planned_run){ .entry = entry, .after = b->at,
 		.schedule = before ? arena_printf(&b->arena, "%s%s%s", before, entry ? "," : "",
 			entry ? entry_fault(entry) : "") :
-			NULL };
+			NULL });
 }
 
 static void plan_storm(struct batch *b)

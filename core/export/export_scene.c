@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "trace/moment.h"
 #include "trace/lab_terms.h"
@@ -23,14 +24,6 @@ struct reading {
 	struct moment now;
 	int span[SPAN_COUNT][LANES_MAX]; /* the open span of a lane, and 1; 0: none. Of the network in [0] */
 };
-
-static void *grown(void *table, int n, int *cap, size_t size)
-{
-	if (n < *cap)
-		return table;
-	*cap = *cap ? *cap * 2 : 64;
-	return xrealloc(table, (size_t)*cap * size);
-}
 
 /* --- which events --- */
 
@@ -143,7 +136,7 @@ static void span_open(struct reading *r, int state, int lane, bool taken)
 	int *open = &r->span[state][lane];
 	if (*open)
 		return;
-	s->spans = grown(s->spans, s->spans_n, &s->spans_cap, sizeof *s->spans);
+	s->spans = heap_room(s->spans, (size_t)s->spans_n, &s->spans_cap, sizeof *s->spans);
 	s->spans[s->spans_n] = (struct scene_span){ .state = state, .column = state == SPAN_FAULT ? SCENE_OUTSIDE : lane,
 		.from = taken || s->moments_n ? s->moments_n : SCENE_OUTSIDE, .to = SCENE_OUTSIDE };
 	*open = ++s->spans_n;
@@ -198,8 +191,7 @@ static void clip_spans(struct scene *s)
 static void arrow_add(struct reading *r, struct scene_arrow a)
 {
 	struct scene *s = r->s;
-	s->arrows = grown(s->arrows, s->arrows_n, &s->arrows_cap, sizeof *s->arrows);
-	s->arrows[s->arrows_n++] = a;
+	HEAP_APPEND(s->arrows, s->arrows_n, s->arrows_cap, a);
 }
 
 /* Where a message ended; its arrow is there when its leaving is in the picture. */
@@ -285,10 +277,10 @@ static struct slice body(struct reading *r, const struct event *e)
 static void moment_add(struct reading *r, const struct event *e)
 {
 	struct scene *s = r->s;
-	s->moments = grown(s->moments, s->moments_n, &s->moments_cap, sizeof *s->moments);
-	s->moments[s->moments_n++] = (struct scene_moment){ .seq = e->seq, .t_ns = e->t_ns, .kind = e->kind, .src = e->src,
-		.dst = e->dst, .msg = e->msg, .why = e->why, .skipped = s->moments_n ? r->skipped : 0,
-		.evidence = is_evidence(r, e->seq), .says = sentence(r, e), .body = body(r, e), .arrow = SCENE_OUTSIDE };
+	HEAP_APPEND(s->moments, s->moments_n, s->moments_cap, (struct scene_moment){ .seq = e->seq, .t_ns = e->t_ns,
+		.kind = e->kind, .src = e->src, .dst = e->dst, .msg = e->msg, .why = e->why,
+		.skipped = s->moments_n ? r->skipped : 0, .evidence = is_evidence(r, e->seq), .says = sentence(r, e),
+		.body = body(r, e), .arrow = SCENE_OUTSIDE });
 	r->skipped = 0;
 }
 

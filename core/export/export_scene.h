@@ -49,7 +49,7 @@ struct scene {
 	struct scene_arrow *arrows;   /* owned */
 	struct scene_span *spans;     /* owned */
 	int moments_n, arrows_n, spans_n;
-	int moments_cap, arrows_cap, spans_cap;
+	size_t moments_cap, arrows_cap, spans_cap;
 	uint64_t left;                /* events asked for that are not in it */
 };
 

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "trace/board.h"
 #include "trace/call_origin.h"
@@ -39,12 +40,6 @@ void plot_free(struct plot *p)
 	free(p);
 }
 
-/* Makes room for one more item. The capacity doubles whenever `n` is a power of two. */
-static void *grown(void *items, size_t n, size_t size)
-{
-	return n & (n - 1) ? items : xrealloc(items, (n ? 2 * n : 1) * size);
-}
-
 /* --- requests --- */
 
 /* The grader's polls and the setup of the nodes are not part of the workload. */
@@ -69,7 +64,7 @@ static struct plot_request *add_request(struct plot *p, struct plot_client *c, i
 		if (t_ns > before->sent_ns && t_ns - before->sent_ns < p->timeout_ns)
 			p->timeout_ns = t_ns - before->sent_ns;
 	}
-	p->requests = grown(p->requests, p->requests_n, sizeof *p->requests);
+	p->requests = heap_room(p->requests, p->requests_n, &p->requests_cap, sizeof *p->requests);
 	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, .node = (int16_t)node, .outcome = PLOT_WAITING };
 	c->request = ++p->requests_n;
 	return &p->requests[c->request - 1];
@@ -147,8 +142,7 @@ int plot_read_history(struct plot *p, struct store_run *run, struct err *e)
 
 static void add_band(struct plot_bands *row, struct plot_band band)
 {
-	row->band = grown(row->band, row->n, sizeof *row->band);
-	row->band[row->n++] = band;
+	HEAP_APPEND(row->band, row->n, row->cap, band);
 }
 
 /* Ends the row's band if the label has changed, begins the next unless it is empty, and clears the label. A partition
@@ -233,8 +227,7 @@ void plot_see(struct plot *p, const struct moment *m, const struct event *e, str
 	struct plot_client *sender = client_at(p, e->src), *receiver = client_at(p, e->dst);
 	bool is_message = e->kind == EVENT_SEND || e->kind == EVENT_CALL, of_node = lane_is_node(p->lanes, e->src);
 	if (is_message && of_node) {
-		p->messages_ns = grown(p->messages_ns, p->messages_n, sizeof *p->messages_ns);
-		p->messages_ns[p->messages_n++] = e->t_ns;
+		HEAP_APPEND(p->messages_ns, p->messages_n, p->messages_cap, e->t_ns);
 	} else if (is_message && sender && lane_is_node(p->lanes, e->dst)) {
 		if (is_plotted(event_origin(e, p->lanes), type))
 			see_request(p, sender, e);

@@ -38,13 +38,13 @@ struct plot_band {
 
 struct plot {
 	struct plot_request *requests; /* owned */
-	size_t requests_n;
+	size_t requests_n, requests_cap;
 	struct plot_bands {
 		struct plot_band *band; /* owned; in order */
-		size_t n;
+		size_t n, cap;
 	} faults[PLOT_FAULTS];
 	int64_t *messages_ns; /* owned; when the nodes sent messages */
-	size_t messages_n;
+	size_t messages_n, messages_cap;
 	struct plot_client {
 		size_t request;   /* 1 + the index of its latest one */
 		uint64_t seq, body_hash;

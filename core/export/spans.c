@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "trace/canon.h"
 #include "trace/proto.h"
@@ -54,10 +55,7 @@ static void extend(struct reader *r, size_t i, int64_t t_ns)
 static size_t add_span(struct reader *r, struct run_span s)
 {
 	struct run_spans *all = r->spans;
-	if (all->n == all->cap) {
-		all->cap = all->cap ? 2 * all->cap : 256;
-		all->at = xrealloc(all->at, all->cap * sizeof *all->at);
-	}
+	all->at = heap_room(all->at, all->n, &all->cap, sizeof *all->at);
 	if (s.parent && all->at[s.parent].depth >= DEPTH_MAX) {
 		s.link = s.parent;
 		s.parent = 0;

@@ -57,7 +57,8 @@ struct late {
 	struct fault fault;
 	int64_t until_ns;
 	struct link_item *item; /* owned */
-	uint32_t n, cap;
+	uint32_t n;
+	size_t cap;
 };
 
 struct link {
@@ -75,7 +76,8 @@ struct link {
 	struct timer_table timers[NODES_MAX];
 	struct arena names;
 	struct late *late; /* owned */
-	int lates, late_cap;
+	int lates;
+	size_t late_cap;
 	struct rng late_rng;
 };
 
@@ -333,11 +335,7 @@ static bool keep_waiting(struct link *k, const struct link_item *item)
 		struct late *l = &k->late[i];
 		if (!must_wait(k, l, item))
 			continue;
-		if (l->n == l->cap) {
-			l->cap = l->cap ? l->cap * 2 : 16;
-			l->item = xrealloc(l->item, l->cap * sizeof *l->item);
-		}
-		l->item[l->n++] = *item;
+		HEAP_APPEND(l->item, l->n, l->cap, *item);
 		return true;
 	}
 	return false;
@@ -878,10 +876,7 @@ static void late_begin(struct link *k, int64_t now_ns, const struct fault *f)
 	int i = 0;
 	while (i < k->lates && !is_same_late(&k->late[i].fault, f))
 		i++;
-	if (i == k->late_cap) {
-		k->late_cap = k->late_cap ? k->late_cap * 2 : 4;
-		k->late = xrealloc(k->late, (size_t)k->late_cap * sizeof *k->late);
-	}
+	k->late = heap_room(k->late, (size_t)i, &k->late_cap, sizeof *k->late);
 	if (i == k->lates)
 		k->late[k->lates++] = (struct late){ 0 };
 	k->late[i].fault = *f;

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "trace/byzantine_mark.h"
 #include "trace/show.h"
 #include "verdict/log_text.h"
@@ -306,11 +307,7 @@ static inline int transmit(struct router *r, int64_t now, int64_t delay_ns, cons
 static void hold(struct route_node *n, const struct link_item *item)
 {
 	struct item_list *h = &n->held;
-	if (h->n == h->cap) {
-		h->cap = h->cap ? h->cap * 2 : 16;
-		h->items = xrealloc(h->items, h->cap * sizeof *h->items);
-	}
-	h->items[h->n++] = *item;
+	HEAP_APPEND(h->items, h->n, h->cap, *item);
 }
 
 /* A timer that is due during init waits, and meanwhile the node may set it again or cancel it. */

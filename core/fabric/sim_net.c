@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "process/listening_ports.h"
 #include "trace/decode/packet_record.h"
 #include "server_node.h"
@@ -34,6 +35,7 @@ struct flight {
 struct carrier {
 	struct flight *flight; /* owned; an item of the links has its place here as its slot */
 	uint32_t n, free;      /* free == n: none is */
+	size_t cap;
 	char *peers;           /* owned */
 	lane_set powered_off;
 	struct packet_recorder recorder;
@@ -150,10 +152,8 @@ void sim_net_list_ports(struct fabric *f, int node, struct listening_ports *port
 static uint32_t flight_new(struct carrier *c, struct packet *p)
 {
 	uint32_t slot = c->free;
-	if (slot == c->n) {
-		c->flight = xrealloc(c->flight, ++c->n * sizeof *c->flight);
-		c->flight[slot].next_free = c->n;
-	}
+	if (slot == c->n)
+		HEAP_APPEND(c->flight, c->n, c->cap, { .next_free = slot + 1 });
 	c->free = c->flight[slot].next_free;
 	c->flight[slot] = (struct flight){ .packet = p };
 	return slot;

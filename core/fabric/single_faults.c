@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "trace/message_fault.h"
 #include "move_texts.h"
 
@@ -13,15 +14,6 @@ struct single_rule {
 	struct link_item *held;   /* owned; the message's copies, and the messages behind it */
 	size_t held_n, held_cap;
 };
-
-static void append_item(struct link_item **items, size_t *n, size_t *cap, const struct link_item *item)
-{
-	if (*n == *cap) {
-		*cap = *cap ? *cap * 2 : 16;
-		*items = xrealloc(*items, *cap * sizeof **items);
-	}
-	(*items)[(*n)++] = *item;
-}
 
 void single_faults_done(struct single_faults *s)
 {
@@ -46,7 +38,7 @@ static bool matches(const struct fault *f, const struct link_item *item)
 
 void single_faults_sent(struct single_faults *s, const struct link_item *item)
 {
-	append_item(&s->sent, &s->sent_n, &s->sent_cap, item);
+	HEAP_APPEND(s->sent, s->sent_n, s->sent_cap, *item);
 	for (size_t i = 0; i < s->rules; i++) {
 		struct single_rule *rule = &s->rule[i];
 		if (rule->sends_left > 0 && matches(&rule->fault, item) && --rule->sends_left == 0)
@@ -77,11 +69,7 @@ static void add_rule(struct single_faults *s, const struct fault *f)
 		if (sent)
 			rule.message = *sent;
 	}
-	if (s->rules == s->rule_cap) {
-		s->rule_cap = s->rule_cap ? s->rule_cap * 2 : 4;
-		s->rule = xrealloc(s->rule, s->rule_cap * sizeof *s->rule);
-	}
-	s->rule[s->rules++] = rule;
+	HEAP_APPEND(s->rule, s->rules, s->rule_cap, rule);
 }
 
 /* The held messages keep their old due times, so they arrive before everything that is still in flight. */
@@ -244,7 +232,7 @@ static void hold(struct single_rule *rule, struct link *link, int64_t now_ns, co
 	if (rule->held_n == 0 && rule->fault.mean_ns > 0)
 		link_put(link, &(struct link_item){ .kind = ITEM_RELEASE, .due_ns = now_ns + rule->fault.mean_ns,
 			.src = item->src, .dst = item->dst, .slot = rule->id });
-	append_item(&rule->held, &rule->held_n, &rule->held_cap, item);
+	HEAP_APPEND(rule->held, rule->held_n, rule->held_cap, *item);
 	if (rule->fault.kind != FAULT_HOLD_EVERY || rule->held_n < SINGLE_HELD_MAX)
 		return;
 	struct fault any_type = { .from = rule->fault.from, .to = rule->fault.to };

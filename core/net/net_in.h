@@ -35,7 +35,7 @@ struct net {
 	struct hash_table by_inode;             /* to the newest socket that had it */
 	struct net_socket *open;                /* see sockets_open */
 	struct net_socket **bound;              /* those that have an address, or had one that nobody has taken since */
-	size_t bounds;
+	size_t bounds, bound_cap;
 	unsigned ports_drawn;
 	uint32_t first_ip, separate_hosts;      /* net_separate_hosts; or 0 */
 	bool shares_loopback;

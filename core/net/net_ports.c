@@ -3,6 +3,8 @@
 
 #include <errno.h>
 
+#include "base/array.h"
+
 enum { FIRST_DRAWN = 32768, PORTS_DRAWN = 28232 /* as Linux has it */ };
 
 /* --- addresses --- */
@@ -150,7 +152,7 @@ static void enter(struct net *net, struct net_socket *s)
 		if (holds_its_port(net, other) || (other->local.port < FIRST_DRAWN && !overlaps(net, s, s->local, other)))
 			net->bound[kept++] = other;
 	}
-	net->bound = xrealloc(net->bound, (kept + 1) * sizeof *net->bound);
+	net->bound = heap_room(net->bound, kept, &net->bound_cap, sizeof *net->bound);
 	net->bound[kept] = s;
 	net->bounds = kept + 1;
 }

@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 enum {
 	DEPTH_MAX = 32, CHUNK_BYTES = 4096, CHUNKS_MAX = 8192,
 	/* The time between two comparisons is one part in so many of the time since the watch began, up to a limit. */
@@ -36,7 +38,7 @@ struct folder_changes {
 	int count;
 	struct folder *folder; /* owned; by number */
 	struct watch *watches; /* owned */
-	size_t watches_n;
+	size_t watches_n, watches_cap;
 };
 
 struct folder_changes *folder_changes_open(int count, struct err *e)
@@ -83,7 +85,7 @@ static bool watch_add(struct folder_changes *c, int number, int depth, const cha
 	if (w) { /* it may have been renamed */
 		free(w->path);
 	} else {
-		c->watches = xrealloc(c->watches, (c->watches_n + 1) * sizeof *c->watches);
+		c->watches = heap_room(c->watches, c->watches_n, &c->watches_cap, sizeof *c->watches);
 		w = &c->watches[c->watches_n++];
 	}
 	*w = (struct watch){ descriptor, number, depth, xstrdup(path) };

@@ -20,6 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/files.h"
 #include "base/libc_compat.h"
 
@@ -40,7 +41,7 @@ struct guard {
 	int pipe; /* write end */
 	struct will *will; /* shared with the guard process */
 	pid_t *spared; /* owned */
-	size_t n_spared;
+	size_t n_spared, spared_cap;
 };
 
 /* What is left to do when the harness has died. */
@@ -141,10 +142,7 @@ static void processes_list(struct processes *l)
 		int64_t pid;
 		if (!slice_int(slice_of(d->d_name), &pid) || pid <= 0)
 			continue;
-		if (l->n == l->cap) {
-			l->cap = l->cap ? 2 * l->cap : 256;
-			l->a = xrealloc(l->a, l->cap * sizeof *l->a);
-		}
+		l->a = heap_room(l->a, l->n, &l->cap, sizeof *l->a);
 		l->n += process_read((pid_t)pid, &l->a[l->n]);
 	}
 	closedir(proc);
@@ -689,8 +687,7 @@ void guard_spare(struct guard *g, pid_t pid, bool spared)
 	while (i < g->n_spared && g->spared[i] != pid)
 		i++;
 	if (spared) {
-		g->spared = xrealloc(g->spared, (g->n_spared + 1) * sizeof *g->spared);
-		g->spared[g->n_spared++] = pid;
+		HEAP_APPEND(g->spared, g->n_spared, g->spared_cap, pid);
 	} else if (i < g->n_spared) {
 		g->spared[i] = g->spared[--g->n_spared];
 	}

@@ -1,6 +1,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "judge/check/ddmin.h"
 #include "judge/lab/registry.h"
@@ -83,8 +84,7 @@ struct attack_steps attack_steps_of_run(struct arena *a, const struct trace *tra
 		if (!step.command || strpbrk(step.command, "#$\\") || strlen(step.command) > COMMAND_MAX ||
 			run_command_check(lanes, slice_of(step.command), false, &(struct err){ "" }) != 0)
 			continue;
-		all.step = arena_room(a, all.step, all.n, &all.cap, sizeof step);
-		all.step[all.n++] = step;
+		ARENA_APPEND(a, all.step, all.n, all.cap, step);
 		last_ns += step.pause_ns;
 	}
 	free(op_at);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/subprocess.h"
 #include "base/write_confinement.h"
 #include "docker/docker_pods.h"
@@ -534,10 +535,7 @@ static bool worker_read(struct worker_process *w, const struct job_list *l, stru
 	ssize_t got = read(w->from, chunk, sizeof chunk);
 	if (got > 0) {
 		struct line_buf *b = &w->in;
-		if (b->cap - b->n < (size_t)got) {
-			b->cap = (b->n + (size_t)got) * 2;
-			b->s = xrealloc(b->s, b->cap);
-		}
+		b->s = heap_room(b->s, b->n + (size_t)got, &b->cap, 1);
 		memcpy(b->s + b->n, chunk, (size_t)got);
 		b->n += (size_t)got;
 		take_warning(b, l);

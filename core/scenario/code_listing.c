@@ -2,6 +2,7 @@
 
 #include <limits.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "base/text.h"
 
@@ -21,9 +22,8 @@ bool code_listing_add(struct code_listing *c, struct arena *a, struct slice line
 			buf_char(&spaced, line.s[i]);
 	text_add(&safe, buf_as_slice(&spaced), SIZE_MAX, false);
 	size_t indent = strspn(buf_cstr(&safe), " ");
-	c->line = arena_room(a, c->line, c->n, &c->cap, sizeof *c->line);
-	c->line[c->n++] = (struct code_line){ .mark = (enum code_mark)line.s[0], .indent = (int)indent,
-		.text = arena_printf(a, "%s", buf_cstr(&safe) + indent) };
+	ARENA_APPEND(a, c->line, c->n, c->cap, (struct code_line){ .mark = (enum code_mark)line.s[0], .indent = (int)indent,
+		.text = arena_printf(a, "%s", buf_cstr(&safe) + indent) });
 	buf_done(&spaced);
 	buf_done(&safe);
 	return true;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "base/workspace.h"
 #include "node_names.h"
@@ -81,8 +82,7 @@ static struct scenario_step *last_step(const struct parser *p)
 static void add_action(struct parser *p, const struct scenario_action *a)
 {
 	struct scenario *s = p->s;
-	s->actions = arena_room(&s->arena, s->actions, s->actions_n, &p->actions_cap, sizeof *s->actions);
-	s->actions[s->actions_n++] = *a;
+	ARENA_APPEND(&s->arena, s->actions, s->actions_n, p->actions_cap, *a);
 	last_step(p)->end = s->actions_n;
 }
 
@@ -104,9 +104,8 @@ static void begin_step(struct parser *p, const char *caption)
 	struct label_lists labels = s->steps_n ? last_step(p)->labels : (struct label_lists){ 0 };
 	if (s->steps_n)
 		finish_step(p);
-	s->steps = arena_room(&s->arena, s->steps, s->steps_n, &p->steps_cap, sizeof *s->steps);
-	s->steps[s->steps_n++] = (struct scenario_step){ .caption = caption, .note = "", .timeout_ms = TIMEOUT_MS,
-		.view = view, .labels = labels, .first = s->actions_n, .end = s->actions_n };
+	ARENA_APPEND(&s->arena, s->steps, s->steps_n, p->steps_cap, (struct scenario_step){ .caption = caption, .note = "",
+		.timeout_ms = TIMEOUT_MS, .view = view, .labels = labels, .first = s->actions_n, .end = s->actions_n });
 }
 
 static bool key_is(struct slice key, const char *name)

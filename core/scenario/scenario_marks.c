@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "base/array.h"
 #include "trace/finding_data.h"
 #include "run_command.h"
 
@@ -47,7 +48,7 @@ int mark_parse(struct scenario *s, enum scenario_mark_kind kind, struct slice va
 	if (kind != MARK_SUBJECT && check_claim(s, kind, value, e) != 0)
 		return -1;
 	const char *text = kind == MARK_SUBJECT && slice_is(value, "off") ? NULL : arena_copy(&s->arena, value).s;
-	s->marks = arena_room(&s->arena, s->marks, s->marks_n, &s->marks_cap, sizeof *s->marks);
-	s->marks[s->marks_n++] = (struct scenario_mark){ kind, text, s->steps_n - 1, s->actions_n };
+	ARENA_APPEND(&s->arena, s->marks, s->marks_n, s->marks_cap,
+		(struct scenario_mark){ kind, text, s->steps_n - 1, s->actions_n });
 	return 0;
 }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "trace/canon.h"
 
@@ -51,12 +52,8 @@ static struct post *post_sent_at(const struct page_posts *posts, uint64_t seq)
 static void add_post(struct page_posts *posts, const struct event *e)
 {
 	json_t *body = json_loadb(e->text.s, e->text.n, JSON_ALLOW_NUL, NULL);
-	if (posts->count == posts->capacity) {
-		posts->capacity = 2 * posts->capacity + 1;
-		posts->post = xrealloc(posts->post, posts->capacity * sizeof *posts->post);
-	}
-	posts->post[posts->count++] = (struct post){ .call_seq = e->seq, .node = e->dst,
-		.item = json_incref(json_get(body, posts->declared->post)) };
+	HEAP_APPEND(posts->post, posts->count, posts->capacity, (struct post){ .call_seq = e->seq, .node = e->dst,
+		.item = json_incref(json_get(body, posts->declared->post)) });
 	json_decref(body);
 }
 

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "http_server.h"
 
 enum { FORWARDED_MAX = 256, FORWARD_BUFFER = 32768, FORWARD_EVENTS = 64 };
@@ -39,6 +40,7 @@ struct forward_port {
 struct port_forward {
 	int epoll, ports;
 	struct forward_port *port; /* owned */
+	size_t port_cap;
 	struct forwarded *slot[FORWARDED_MAX]; /* owned; NULL: free */
 	bool was_full;
 	struct client_traffic traffic;
@@ -243,7 +245,7 @@ static bool is_on_localhost(int listener)
 
 void port_forward_add(struct port_forward *f, int listener, int node, const int *engine_port)
 {
-	f->port = xrealloc(f->port, (size_t)(f->ports + 1) * sizeof *f->port);
+	f->port = heap_room(f->port, (size_t)f->ports, &f->port_cap, sizeof *f->port);
 	int ipv6 = is_on_localhost(listener) ? listener_open_ipv6(listener_port(listener)) : -1;
 	int tag = TAG_FIRST_LISTENER + 2 * f->ports;
 	f->port[f->ports++] = (struct forward_port){ listener, node, ipv6, engine_port };

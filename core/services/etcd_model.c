@@ -1,7 +1,9 @@
 #include "etcd_model.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/base64.h"
 
 enum { MIN_TTL_S = 1, MAX_TXN_OPS = 128 };
@@ -105,8 +107,7 @@ static void store(struct etcd_model *m, struct version given)
 		memmove(m->latest + i + 1, m->latest + i, (m->keys_n++ - i) * size);
 	}
 	m->latest[i] = v;
-	m->log = arena_room(m->arena, m->log, m->log_n, &m->log_cap, size);
-	m->log[m->log_n++] = v;
+	ARENA_APPEND(m->arena, m->log, m->log_n, m->log_cap, v);
 }
 
 static struct lease *find_lease(const struct etcd_model *m, int64_t id)
@@ -464,8 +465,8 @@ static void txn(struct etcd_model *m, const json_t *request, json_t *response)
 
 static void renew(const struct etcd_model *m, struct lease *lease, json_t *response)
 {
-	int64_t ttl_ns = lease->ttl_s * NS_PER_S;
-	lease->expiry_ns = ttl_ns < INT64_MAX - m->now_ns ? m->now_ns + ttl_ns : INT64_MAX;
+	if (ckd_add(&lease->expiry_ns, m->now_ns, lease->ttl_s * NS_PER_S))
+		lease->expiry_ns = INT64_MAX;
 	etcd_set_int(response, "TTL", lease->ttl_s);
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/json.h"
 #include "proto.h"
 
@@ -175,8 +176,7 @@ static void canon_object(struct buf *out, struct canon *c)
 			c->at++;
 			continue;
 		}
-		if (n == room)
-			all = xrealloc(all, (room = room ? room * 2 : 8) * sizeof *all);
+		all = heap_room(all, n, &room, sizeof *all);
 		all[n] = (struct member){ .place = n };
 		canon_string(&all[n].key, c);
 		skip_space(c);

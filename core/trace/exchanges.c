@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "canon.h"
 #include "proto.h"
 
@@ -92,18 +93,6 @@ static struct message_link link_of(const struct exchanges *x, uint64_t msg)
 	return msg && msg < x->messages_cap ? x->messages[msg] : (struct message_link){ 0 };
 }
 
-static void make_room_for(struct exchanges *x, uint64_t msg)
-{
-	if (msg < x->messages_cap)
-		return;
-	uint64_t cap = x->messages_cap ? x->messages_cap : FIRST_CAP;
-	while (cap <= msg)
-		cap *= 2;
-	x->messages = xrealloc(x->messages, cap * sizeof *x->messages);
-	memset(x->messages + x->messages_cap, 0, (cap - x->messages_cap) * sizeof *x->messages);
-	x->messages_cap = cap;
-}
-
 /* --- linking --- */
 
 static void add_request(struct exchanges *x, const struct event *e, uint64_t id, bool may_be_unset)
@@ -153,7 +142,7 @@ static void add_reply(struct exchanges *x, struct type_names names, struct event
 
 static void add_message(struct exchanges *x, struct type_names names, struct event *e)
 {
-	make_room_for(x, e->msg);
+	x->messages = heap_room_zeroed(x->messages, e->msg, &x->messages_cap, sizeof *x->messages);
 	if (!x->messages[e->msg].first_event)
 		x->messages[e->msg].first_event = (uint32_t)e->seq;
 	x->messages[e->msg].type = e->type;

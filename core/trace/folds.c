@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "event_types.h"
 #include "log_timestamp.h"
 #include "packet_message.h"
@@ -94,10 +95,7 @@ static void fold_log_line(struct folds *f, const struct event *e)
 
 void folds_add(struct folds *f, const struct event *e, struct slice body)
 {
-	if (e->seq >= f->cap) {
-		f->cap = 2 * e->seq + 1;
-		f->count = xrealloc(f->count, f->cap * sizeof *f->count);
-	}
+	f->count = heap_room(f->count, e->seq, &f->cap, sizeof *f->count);
 	while (f->n <= e->seq)
 		f->count[f->n++] = 1;
 	struct packet_message m;

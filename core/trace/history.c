@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
+
 enum { CHUNK = 256 };
 
 /* The chunks are the arena's and never move; only the table of them grows. */
@@ -31,10 +33,7 @@ struct op *history_add(struct history *h)
 {
 	size_t c = h->count / CHUNK;
 	if (h->count % CHUNK == 0) {
-		if (c == h->chunks) {
-			h->chunks = h->chunks ? h->chunks * 2 : 8;
-			h->chunk = xrealloc(h->chunk, h->chunks * sizeof *h->chunk);
-		}
+		h->chunk = heap_room(h->chunk, c, &h->chunks, sizeof *h->chunk);
 		h->chunk[c] = arena_alloc(h->arena, CHUNK * sizeof(struct op));
 	}
 	struct op *op = &h->chunk[c][h->count++ % CHUNK];

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "trace/byzantine_mark.h"
 #include "trace/event_types.h"
 #include "trace/message_fault.h"
@@ -16,8 +17,7 @@ static int first_node(lane_set nodes)
 /* Takes the buffer. */
 static void add_line(struct fault_summary *s, struct buf *b, bool is_crash)
 {
-	s->line = xrealloc(s->line, (s->n + 1) * sizeof *s->line);
-	s->line[s->n++] = (struct fault_line){ xstrdup(buf_cstr(b)), is_crash, 0, 0 };
+	HEAP_APPEND(s->line, s->n, s->cap, (struct fault_line){ xstrdup(buf_cstr(b)), is_crash, 0, 0 });
 	buf_done(b);
 }
 

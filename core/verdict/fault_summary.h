@@ -14,7 +14,7 @@ struct fault_line {
 
 struct fault_summary {
 	struct fault_line *line; /* owned; in time order */
-	size_t n;
+	size_t n, cap;
 	bool has_lies;  /* a Byzantine replica altered a message */
 	bool has_loss;  /* a message was lost at random, or duplicated */
 };

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/out_of_memory.h"
 
 /* --- the folder --- */
@@ -31,9 +32,7 @@ static void list_tree(struct disk_listing *l, char *path)
 		free(path);
 		return;
 	}
-	if ((l->n & (l->n - 1)) == 0) /* the capacity is a power of two */
-		l->item = xrealloc(l->item, (l->n ? 2 * l->n : 1) * sizeof *l->item);
-	l->item[l->n++] = (struct disk_item){ path, st };
+	HEAP_APPEND(l->item, l->n, l->cap, (struct disk_item){ path, st });
 	int n = S_ISDIR(st.st_mode) ? scandir(path, &children, is_child, by_name) : 0;
 	if (n < 0 && errno != EACCES) /* the model never saw what the node keeps unreadable */
 		l->error = errno;

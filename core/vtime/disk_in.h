@@ -71,7 +71,7 @@ bool disk_read(const char *path, struct buf *);
 /* The data folder and everything below it, sorted by name. Symbolic links are not followed. */
 struct disk_listing {
 	struct disk_item { char *path; struct stat st; } *item; /* owned */
-	size_t n;
+	size_t n, cap;
 	int error; /* the errno of a directory that could not be read; or 0 */
 };
 

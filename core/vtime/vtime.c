@@ -15,6 +15,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 enum {
 	PATIENCE_MS = 50,     /* for a call that we cannot answer */
 	IDLE_MOST_NS = 1000000,
@@ -130,8 +132,7 @@ static struct process *process_add(struct vtime *v, pid_t pid, const struct proc
 		.image = parent ? parent->image : NULL };
 	if (p->image)
 		p->image->users++;
-	v->process = xrealloc(v->process, (v->processes + 1) * sizeof *v->process);
-	v->process[v->processes++] = p;
+	HEAP_APPEND(v->process, v->processes, v->process_cap, p);
 	return p;
 }
 
@@ -140,8 +141,7 @@ static struct thread *thread_add(struct vtime *v, pid_t tid, struct process *of)
 	struct thread *t = xcalloc(1, sizeof *t);
 	*t = (struct thread){ .tid = tid, .id = FIRST_ID + v->next_id++, .of = of, .state = READY, .deadline = VTIME_NEVER,
 		.nr = -1, .borrowed = -1 };
-	v->thread = xrealloc(v->thread, (v->threads + 1) * sizeof *v->thread);
-	v->thread[v->threads++] = t;
+	HEAP_APPEND(v->thread, v->threads, v->thread_cap, t);
 	t->inner = v->maybe_boxed ? inner_number(tid) : tid;
 	if (of->threads++ == 0)
 		of->inner = t->inner;

@@ -17,6 +17,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 enum fate call_goes(struct vtime *v, struct thread *t)
 {
 	if (!t->moved)
@@ -366,7 +368,7 @@ static struct timer *timer_need(struct vtime *v, enum timer_kind kind, struct pr
 	struct timer *old = timer_find(v, kind, of, which);
 	if (old)
 		return old;
-	v->timer = xrealloc(v->timer, (v->timers + 1) * sizeof *v->timer);
+	v->timer = heap_room(v->timer, v->timers, &v->timer_cap, sizeof *v->timer);
 	v->timer[v->timers] = (struct timer){ .kind = kind, .of = of, .which = which, .due = VTIME_NEVER };
 	return &v->timer[v->timers++];
 }

@@ -234,6 +234,7 @@ struct vtime {
 	struct thread **thread;
 	struct timer *timer;
 	size_t processes, threads, timers;
+	size_t process_cap, thread_cap, timer_cap;
 	size_t living;        /* threads */
 	struct process *first;
 	int next_id;

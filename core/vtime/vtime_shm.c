@@ -17,6 +17,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/libc_compat.h"
 #include "base/locked_folder.h"
 
@@ -33,7 +34,7 @@ struct segment {
 struct shared_memory {
 	struct locked_folder folder; /* its path is NULL if /dev/shm is unusable */
 	struct segment *segment;     /* owned */
-	size_t segments;
+	size_t segments, segment_cap;
 	pid_t janitor;
 	int to_janitor;              /* carries the ID of each segment */
 };
@@ -165,7 +166,7 @@ static long segment_create(struct vtime *v, struct thread *t, key_t key)
 	if (real < 0)
 		return real;
 	tell_janitor(m, (int)real);
-	m->segment = xrealloc(m->segment, (m->segments + 1) * sizeof *m->segment);
+	m->segment = heap_room(m->segment, m->segments, &m->segment_cap, sizeof *m->segment);
 	m->segment[m->segments] = (struct segment){ key, (int)real, t->arg[1] };
 	return segment_id(v, m->segments++);
 }

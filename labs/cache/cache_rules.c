@@ -1,5 +1,6 @@
 #include "cache_rules.h"
 
+#include "array.h"
 #include "field.h"
 #include "kit.h"
 #include "op_claims.h"
@@ -39,8 +40,7 @@ static struct store_log read_store_log(struct play *p)
 		if (!json_whole(json_get(body, "key"), &r.key) ||
 			!(r.is_write ? json_whole(json_get(body, "value"), &r.value) : strcmp(type, "read") == 0))
 			continue;
-		log.at = arena_room(play_arena(p), log.at, log.n, &log.cap, sizeof r);
-		log.at[log.n++] = r;
+		ARENA_APPEND(play_arena(p), log.at, log.n, log.cap, r);
 	}
 	return log;
 }

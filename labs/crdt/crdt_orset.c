@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "array.h"
 #include "carried.h"
 #include "field.h"
 #include "op_claims.h"
@@ -70,10 +71,8 @@ static struct crdt_history updates_of(struct play *p, const struct crdt_history 
 {
 	struct crdt_history some = { 0 };
 	for (size_t i = 0, cap = 0; i < all->n; i++)
-		if (all->op[i]->key == element && op_is(all->op[i], type)) {
-			some.op = arena_room(play_arena(p), some.op, some.n, &cap, sizeof(struct op *));
-			some.op[some.n++] = all->op[i];
-		}
+		if (all->op[i]->key == element && op_is(all->op[i], type))
+			ARENA_APPEND(play_arena(p), some.op, some.n, cap, all->op[i]);
 	return some;
 }
 

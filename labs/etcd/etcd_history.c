@@ -1,5 +1,6 @@
 #include "etcd.h"
 
+#include "array.h"
 #include "carried.h"
 #include "phase.h"
 #include "query.h"
@@ -49,9 +50,9 @@ static void record_event(struct play *p, struct etcd_history *h, const json_t *e
 	if (strncmp(key, "/election/", strlen("/election/")) == 0) {
 		record_election(p, h, kv, deleted);
 	} else if (strcmp(key, "/result") == 0 && !deleted) {
-		h->writes = arena_room(play_arena(p), h->writes, h->writes_n, &h->writes_cap, sizeof *h->writes);
-		h->writes[h->writes_n++] = (struct result_write){ etcd_text(p, kv, "value"),
-			h->keys_n ? h->keys[0].value : NULL, etcd_number(p, kv, "mod_revision") };
+		ARENA_APPEND(play_arena(p), h->writes, h->writes_n, h->writes_cap,
+			(struct result_write){ etcd_text(p, kv, "value"), h->keys_n ? h->keys[0].value : NULL,
+			etcd_number(p, kv, "mod_revision") });
 	}
 }
 

@@ -1,5 +1,6 @@
 #include "etcd.h"
 
+#include "array.h"
 #include "base64.h"
 #include "carried.h"
 #include "pollers.h"
@@ -43,8 +44,7 @@ struct observer {
 
 static void add_config(struct play *p, struct observer *o, struct config config)
 {
-	o->configs = arena_room(play_arena(p), o->configs, o->configs_n, &o->configs_cap, sizeof config);
-	o->configs[o->configs_n++] = config;
+	ARENA_APPEND(play_arena(p), o->configs, o->configs_n, o->configs_cap, config);
 }
 
 static struct observer *observer_of(struct play *p)
@@ -367,13 +367,12 @@ static void sampled(struct play *p, const json_t *response, void *arg)
 	if (etcd_is_error(response))
 		return;
 	const json_t *first = json_array_get(kvs_of(response, 0), 0), *result = json_array_get(kvs_of(response, 1), 0);
-	o->samples = arena_room(play_arena(p), o->samples, o->samples_n, &o->samples_cap, sizeof *o->samples);
-	o->samples[o->samples_n++] = (struct sample){
+	ARENA_APPEND(play_arena(p), o->samples, o->samples_n, o->samples_cap, (struct sample){
 		.sent = o->sample_sent, .returned = trace_count(play_trace(p)), .t_ns = play_now(p),
 		.revision = etcd_number(p, json_get(response, "header"), "revision"),
 		.token = etcd_number(p, first, "create_revision"), .leader = etcd_text(p, first, "value"),
 		.result = etcd_text(p, result, "value"), .result_revision = etcd_number(p, result, "mod_revision"),
-	};
+	});
 }
 
 static void take_sample(struct play *p, struct observer *o)

@@ -1,5 +1,6 @@
 #include "generals.h"
 
+#include "array.h"
 #include "field.h"
 #include "model_bounds.h"
 #include "query.h"
@@ -52,10 +53,8 @@ void generals_live_request(struct play *p, struct op *op)
 {
 	struct campaigns *all = PLAY_STATE(p, struct campaigns);
 	size_t index = (size_t)live_index_of(p, play_text(p, "%lld", (long long)field_int_or(op->request, "id", 0)));
-	if (index == all->n) {
-		all->at = arena_room(play_arena(p), all->at, all->n, &all->cap, sizeof *all->at);
-		all->at[all->n++] = begin_campaign(p, op);
-	}
+	if (index == all->n)
+		ARENA_APPEND(play_arena(p), all->at, all->n, all->cap, begin_campaign(p, op));
 	struct typed_campaign *t = op->data = all->at[index];
 	if (op->node == t->campaign.commander)
 		t->campaign.attack = field_is(op->request, "order", "attack");

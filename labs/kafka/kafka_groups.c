@@ -1,6 +1,8 @@
 /* kafka_groups.c - the clients and the rules of consumer groups. In these operations, `key` is the group, and `value`
  * is the member (consume) or the generation (commit_group). A commit's `result` says how far its generation is ahead
  * of the one that the consumer was given. */
+#include <stdckdint.h>
+
 #include "kafka.h"
 #include "phase.h"
 #include "query.h"
@@ -130,9 +132,9 @@ void group_commit(struct play *p, const struct op *consume)
 void group_commit_ahead(struct play *p, const struct op *consume, int64_t generations)
 {
 	struct buf body = BUF_EMPTY;
-	if (!is_consume(consume) || generation_of(p, consume) > INT64_MAX - generations)
+	int64_t generation;
+	if (!is_consume(consume) || ckd_add(&generation, generation_of(p, consume), generations))
 		return;
-	int64_t generation = generation_of(p, consume) + generations;
 	print_commit(p, &body, consume, generation);
 	ask(p, &body, consume->key, generation)->result = generations;
 }

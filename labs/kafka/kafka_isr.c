@@ -2,6 +2,7 @@
  * to it. A broker counts as having a client's message once any message that contains the value has reached it. */
 #include <ctype.h>
 
+#include "array.h"
 #include "canon.h"
 #include "carried.h"
 #include "copies.h"
@@ -142,8 +143,7 @@ void need_unique_metadata(struct play *p)
 			if (past[i].metadata.epoch == s.metadata.epoch && json_same(s.value, past[i].value))
 				fail_repeatable(p, e, past[i].metadata.written,
 					"wrote that value again", "restores an earlier value, so an old cas can succeed again");
-		past = arena_room(play_arena(p), past, n, &cap, sizeof *past);
-		past[n++] = s;
+		ARENA_APPEND(play_arena(p), past, n, cap, s);
 	}
 }
 

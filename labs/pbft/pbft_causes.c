@@ -1,5 +1,6 @@
 #include "pbft.h"
 
+#include "array.h"
 #include "parts/bft.h"
 
 static const struct wording other_sum = { "Correct replies: the sum reflects all earlier requests",
@@ -109,8 +110,7 @@ void pbft_need_no_early_checkpoint(struct play *p)
 			need_same_number(p, first[i - 1], e);
 			continue;
 		}
-		first = arena_room(play_arena(p), first, n, &cap, sizeof(const struct event *));
-		first[n++] = e;
+		ARENA_APPEND(play_arena(p), first, n, cap, e);
 	}
 }
 

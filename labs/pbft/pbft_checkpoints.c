@@ -1,5 +1,6 @@
 #include "pbft.h"
 
+#include "array.h"
 #include "parts/bft.h"
 #include "phase.h"
 
@@ -74,10 +75,8 @@ static const struct checkpoint *record(struct play *p, struct checkpoints *all, 
 	size_t i = 0;
 	while (i < all->n && all->item[i].number != number)
 		i++;
-	if (i == all->n) {
-		all->item = arena_room(play_arena(p), all->item, all->n, &all->cap, sizeof *all->item);
-		all->item[all->n++] = (struct checkpoint){ number, e, 0 };
-	}
+	if (i == all->n)
+		ARENA_APPEND(play_arena(p), all->item, all->n, all->cap, (struct checkpoint){ number, e, 0 });
 	all->item[i].senders |= lane_bit(e->src);
 	return &all->item[i];
 }

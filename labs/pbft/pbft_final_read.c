@@ -1,5 +1,6 @@
 #include "pbft.h"
 
+#include "array.h"
 #include "need_field.h"
 #include "swarm.h"
 
@@ -36,10 +37,8 @@ static bool is_ordered_across_checkpoint(struct play *p)
 			i++;
 		if (i < n && first[i].interval != a.interval)
 			return true;
-		if (i == n) {
-			first = arena_room(play_arena(p), first, n, &cap, sizeof *first);
-			first[n++] = a;
-		}
+		if (i == n)
+			ARENA_APPEND(play_arena(p), first, n, cap, a);
 	}
 	return false;
 }

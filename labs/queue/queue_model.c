@@ -1,5 +1,6 @@
 #include "queue.h"
 
+#include "array.h"
 #include "canon.h"
 #include "query.h"
 #include "suspects.h"
@@ -22,8 +23,7 @@ static void route(struct model *m, const char *subject, struct model_message mes
 	EACH_SUBSCRIPTION(s, m) {
 		if (!s->is.subject || !queue_matches(s->is.subject, subject))
 			continue;
-		s->message = arena_room(play_arena(m->p), s->message, s->messages, &s->cap, sizeof *s->message);
-		s->message[s->messages++] = message;
+		ARENA_APPEND(play_arena(m->p), s->message, s->messages, s->cap, message);
 	}
 }
 

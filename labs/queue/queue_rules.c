@@ -3,6 +3,7 @@
  * A request takes effect at some time between its call and its reply. One without a reply may take effect at any time
  * after its call, or never. A broker that restarts may release the messages in flight, or keep their deadlines, or set
  * new ones. */
+#include "array.h"
 #include "field.h"
 #include "op_facts.h"
 #include "query.h"
@@ -524,8 +525,7 @@ static struct rules collect(struct play *p, size_t values)
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->kind != EVENT_KILL && e->kind != EVENT_READY && e->kind != EVENT_RESUME)
 			continue;
-		r.outage = arena_room(play_arena(p), r.outage, r.outages, &cap, sizeof *r.outage);
-		r.outage[r.outages++] = e;
+		ARENA_APPEND(play_arena(p), r.outage, r.outages, cap, e);
 	}
 	return r;
 }

@@ -1,6 +1,7 @@
 /* raft_configurations.c - the rules of membership changes, checked on the trace at the end of every test.
  *
  * The configurations are those in the `members` of apply reports. If there are none, only replies are checked. */
+#include "array.h"
 #include "field.h"
 #include "hint_conditions.h"
 #include "kit.h"
@@ -99,8 +100,7 @@ static lane_set requested(struct play *p, const char *field, uint64_t before, bo
 
 static void append(struct configurations *all, struct play *p, struct configuration c)
 {
-	all->at = arena_room(play_arena(p), all->at, all->n, &all->cap, sizeof c);
-	all->at[all->n++] = c;
+	ARENA_APPEND(play_arena(p), all->at, all->n, all->cap, c);
 }
 
 static void need_single_change(struct play *p, lane_set old, const struct configuration *c)

@@ -1,5 +1,6 @@
 #include "reconcile_cluster.h"
 
+#include "array.h"
 #include "costs.h"
 #include "kit.h"
 #include "phase.h"
@@ -154,10 +155,8 @@ static void record_write(struct play *p, struct cluster *c, const struct event *
 			.lesson_rule = RULE_VERSIONS,
 			.subject = SUBJECT("version", play_text(p, "%lld", (long long)(c->version + 1)), 0),
 			.claims = { CLAIM_WRONG(e->seq, "sent no such object") });
-	while (c->writes_n < (size_t)w.version) {
-		c->writes = arena_room(play_arena(p), c->writes, c->writes_n, &c->writes_cap, sizeof w);
-		c->writes[c->writes_n++] = (struct api_object){ 0 };
-	}
+	while (c->writes_n < (size_t)w.version)
+		ARENA_APPEND(play_arena(p), c->writes, c->writes_n, c->writes_cap, (struct api_object){ 0 });
 	if (!c->writes[w.version - 1].version)
 		c->writes[w.version - 1] = w;
 }
@@ -167,10 +166,8 @@ static void replay(struct play *p, struct cluster *c, const struct api_object *w
 	const struct api_object *old = cluster_find(c, w->name);
 	if (old)
 		c->objects[old - c->objects] = c->objects[--c->n];
-	if (w->change != DELETED) {
-		c->objects = arena_room(play_arena(p), c->objects, c->n, &c->cap, sizeof *w);
-		c->objects[c->n++] = *w;
-	}
+	if (w->change != DELETED)
+		ARENA_APPEND(play_arena(p), c->objects, c->n, c->cap, *w);
 	c->version = w->version;
 	if (w->reply->dst != CONTROLLER)
 		return;

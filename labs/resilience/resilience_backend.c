@@ -3,6 +3,7 @@
  * The lesson does not say what new settings or a pause do to the jobs in the queue. After either, their times are not
  * checked until the queue is empty. The same holds after a `work` with a repeated id, which a backend may deduplicate.
  * A restarted backend may remember its last `tune`, so its jobs are not checked until the next one. */
+#include "array.h"
 #include "phase.h"
 #include "query.h"
 #include "resilience.h"
@@ -145,8 +146,7 @@ static bool record_id(struct backend *b, int64_t id)
 	for (size_t i = 0; i < b->ids_n; i++)
 		if (b->ids[i] == id)
 			return false;
-	b->ids = arena_room(play_arena(b->p), b->ids, b->ids_n, &b->ids_cap, sizeof id);
-	b->ids[b->ids_n++] = id;
+	ARENA_APPEND(play_arena(b->p), b->ids, b->ids_n, b->ids_cap, id);
 	return true;
 }
 
@@ -163,8 +163,7 @@ static void on_work(struct backend *b, const struct event *e, const json_t *body
 	b->least_failures -= b->least_failures > 0;
 	b->most_failures -= is_new && job.may_fail;
 	b->is_disturbed |= !is_new;
-	b->queue = arena_room(play_arena(b->p), b->queue, b->n, &b->cap, sizeof job);
-	b->queue[b->n++] = job;
+	ARENA_APPEND(play_arena(b->p), b->queue, b->n, b->cap, job);
 }
 
 static void on_tune(struct backend *b, const json_t *body)

@@ -1,4 +1,5 @@
 /* resilience_calls.c - see resilience.h. */
+#include "array.h"
 #include "query.h"
 #include "resilience.h"
 
@@ -35,8 +36,7 @@ static const struct gateway_call *call_refused_by(const struct gateway *g, const
 
 static void add_event(struct gateway *g, struct gateway_event event)
 {
-	g->events = arena_room(play_arena(g->p), g->events, g->events_n, &g->events_cap, sizeof event);
-	g->events[g->events_n++] = event;
+	ARENA_APPEND(play_arena(g->p), g->events, g->events_n, g->events_cap, event);
 }
 
 static void add_attempt(struct gateway *g, struct gateway_call *call, const struct event *e)
@@ -48,8 +48,7 @@ static void add_attempt(struct gateway *g, struct gateway_call *call, const stru
 	/* An attempt may outlive a call that is answered at its deadline. */
 	if (call->op->return_ns < ended_ns && call->op->return_ns < deadline_of(call) - MS(SHORT_TIMEOUT_MS))
 		ended_ns = call->op->return_ns;
-	g->attempts = arena_room(play_arena(g->p), g->attempts, g->attempts_n, &g->attempts_cap, sizeof *g->attempts);
-	g->attempts[g->attempts_n++] = (struct attempt){ call, e, ended_ns };
+	ARENA_APPEND(play_arena(g->p), g->attempts, g->attempts_n, g->attempts_cap, (struct attempt){ call, e, ended_ns });
 	call->first = call->attempts++ ? call->first : e;
 	call->last = e;
 	add_event(g, (struct gateway_event){ GATEWAY_ATTEMPT, e, call });

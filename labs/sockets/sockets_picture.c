@@ -1,4 +1,6 @@
 /* sockets_picture.c - the bytes on each connection, from the steps that sock.c records. */
+#include <stdckdint.h>
+
 #include "compare.h"
 #include "parts/pictures.h"
 #include "slice_split.h"
@@ -11,12 +13,12 @@ static void put(const struct observation *o, struct chart_column *c, const char 
 /* Adds the count that begins `text` to the one in the cell. */
 static void add_bytes(const struct observation *o, struct chart_column *c, const char *row, int look, struct slice text)
 {
-	int64_t before, more;
+	int64_t before, more, sum;
 	if (!slice_int(slice_before(slice_of(chart_cell(c, picture_row(o, 0, row))->text.s), ' '), &before))
 		before = 0;
-	if (!slice_int(slice_before(text, ' '), &more) || more < 0 || more > INT64_MAX - before)
+	if (!slice_int(slice_before(text, ' '), &more) || more < 0 || ckd_add(&sum, before, more))
 		return;
-	put(o, c, row, look, chart_printf("%lld byte%s", (long long)before + more, before + more == 1 ? "" : "s").s);
+	put(o, c, row, look, chart_printf("%lld byte%s", (long long)sum, sum == 1 ? "" : "s").s);
 }
 
 /* A bar for as long as a connection's bytes end inside a line. The end of a shortened quote is unknown. */

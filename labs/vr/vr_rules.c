@@ -1,6 +1,7 @@
 /* vr_rules.c - each message is first recorded as evidence, and then checked against the evidence so far. */
 #include "vr.h"
 
+#include "array.h"
 #include "canon.h"
 #include "claims.h"
 #include "hint_conditions.h"
@@ -180,10 +181,8 @@ static struct vr_view *view_of(struct vr *x, struct play *p, int64_t number)
 
 static struct entry *entry_at(struct play *p, struct vr_view *v, int64_t op)
 {
-	while (v->log_n < (size_t)op) {
-		v->log = arena_room(play_arena(p), v->log, v->log_n, &v->log_cap, sizeof *v->log);
-		v->log[v->log_n++] = (struct entry){ 0 };
-	}
+	while (v->log_n < (size_t)op)
+		ARENA_APPEND(play_arena(p), v->log, v->log_n, v->log_cap, (struct entry){ 0 });
 	return &v->log[op - 1];
 }
 
@@ -244,10 +243,8 @@ static void record_sent(struct vr *x, struct play *p, struct vr_message *m)
 {
 	int node = m->e->src;
 	struct vr_view *v = view_of(x, p, m->view);
-	while (x->sent_n <= m->e->msg) {
-		x->sent = arena_room(play_arena(p), x->sent, x->sent_n, &x->sent_cap, sizeof(struct vr_message *));
-		x->sent[x->sent_n++] = NULL;
-	}
+	while (x->sent_n <= m->e->msg)
+		ARENA_APPEND(play_arena(p), x->sent, x->sent_n, x->sent_cap, NULL);
 	x->sent[m->e->msg] = m;
 	if (node == vr_primary(p, log_view(m)))
 		record_entries(x, p, m);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "scenario/run_command.h"
 #include "trace/message_fault.h"
@@ -15,7 +16,7 @@ static bool is_before(struct script_place a, struct script_place b)
 
 void branch_add(struct branch *b, const struct lanes *lanes, struct script_place place, const char *line)
 {
-	b->action = xrealloc(b->action, (b->n + 1) * sizeof *b->action);
+	b->action = heap_room(b->action, b->n, &b->cap, sizeof *b->action);
 	b->action[b->n] = (struct branch_action){ .place = place, .line = xstrdup(line) };
 	waiting_fault_init(&b->action[b->n++].waiting, lanes, line, place.seq);
 }
@@ -41,6 +42,7 @@ void branch_done(struct branch *b)
 	branch_truncate(b, (struct script_place){ 0 });
 	free(b->action);
 	b->action = NULL;
+	b->cap = 0;
 }
 
 /* `:fork` sends "state", which changes nothing. */

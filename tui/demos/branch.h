@@ -40,7 +40,7 @@ struct branch_action {
 /* All zero: no actions. */
 struct branch {
 	struct branch_action *action; /* owned; in the order of the run */
-	size_t n;
+	size_t n, cap;
 };
 
 void branch_add(struct branch *, const struct lanes *, struct script_place, const char *line);

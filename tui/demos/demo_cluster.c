@@ -3,6 +3,7 @@
 #include <libgen.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "base/files.h"
 #include "base/workspace.h"
@@ -20,7 +21,7 @@
 /* Takes the word. */
 static void add_word(struct demo_cluster *c, char *word)
 {
-	c->words = xrealloc(c->words, (c->words_n + 2) * sizeof *c->words);
+	c->words = heap_room(c->words, c->words_n + 1, &c->words_cap, sizeof *c->words);
 	c->words[c->words_n++] = word;
 	c->words[c->words_n] = NULL;
 }

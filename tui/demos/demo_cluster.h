@@ -6,7 +6,7 @@
 
 struct demo_cluster {
 	char **words; /* owned; the arguments of `dlab run`, ended by NULL */
-	size_t words_n;
+	size_t words_n, words_cap;
 	char *cwd;    /* owned; where it starts. On docker, this folder is what the nodes see */
 };
 

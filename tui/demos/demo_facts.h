@@ -26,7 +26,7 @@ struct demo_message_type {
 /* All zero: none. */
 struct demo_messages {
 	struct demo_message_type *type; /* owned */
-	size_t types;
+	size_t types, type_cap;
 };
 
 void demo_messages_done(struct demo_messages *);

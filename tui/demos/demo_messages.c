@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
+
 void demo_messages_done(struct demo_messages *all)
 {
 	for (size_t i = 0; i < all->types; i++) {
@@ -30,17 +32,11 @@ const struct demo_message_type *demo_messages_of(const struct demo_messages *all
 static void add_message(struct demo_messages *all, const struct event *e, struct slice type, bool flying)
 {
 	size_t i = type_index(all, type);
-	if (i == all->types) {
-		all->type = xrealloc(all->type, ++all->types * sizeof *all->type);
-		all->type[i] = (struct demo_message_type){ 0 };
-		buf_slice(&all->type[i].name, type);
-	}
+	if (i == all->types)
+		HEAP_APPEND(all->type, all->types, all->type_cap, {});
 	struct demo_message_type *t = &all->type[i];
-	if (t->messages == t->messages_cap) {
-		t->messages_cap = 2 * t->messages_cap + 16;
-		t->message = xrealloc(t->message, t->messages_cap * sizeof *t->message);
-	}
-	t->message[t->messages++] = (struct demo_message){ e->msg, t->bodies.n, e->text.n, e->src, flying, true };
+	HEAP_APPEND(t->message, t->messages, t->messages_cap,
+		(struct demo_message){ e->msg, t->bodies.n, e->text.n, e->src, flying, true });
 	buf_slice(&t->bodies, e->text);
 }
 

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "graph.h"
 
 enum {
@@ -54,10 +55,7 @@ static bool is_before(struct candidate a, struct candidate b)
 
 static void push(struct router *r, struct candidate c)
 {
-	if (r->heap_n == r->heap_cap) {
-		r->heap_cap = r->heap_cap ? 2 * r->heap_cap : 256;
-		r->heap = xrealloc(r->heap, r->heap_cap * sizeof *r->heap);
-	}
+	r->heap = heap_room(r->heap, r->heap_n, &r->heap_cap, sizeof *r->heap);
 	size_t i = r->heap_n++;
 	for (; i && is_before(c, r->heap[(i - 1) / 2]); i = (i - 1) / 2)
 		r->heap[i] = r->heap[(i - 1) / 2];

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/shorten.h"
 #include "base/text.h"
 #include "base/utf8.h"
@@ -59,11 +60,7 @@ struct rect grid_clip(struct grid *g, struct rect r)
 
 void grid_spot(struct grid *g, struct spot spot)
 {
-	if (g->spots_n == g->spots_cap) {
-		g->spots_cap = g->spots_cap ? 2 * g->spots_cap : 64;
-		g->spots = xrealloc(g->spots, g->spots_cap * sizeof *g->spots);
-	}
-	g->spots[g->spots_n++] = spot;
+	HEAP_APPEND(g->spots, g->spots_n, g->spots_cap, spot);
 }
 
 const struct spot *grid_spot_at(const struct grid *g, int x, int y)

@@ -38,9 +38,9 @@ struct site {
 	struct file_list course_files; /* of the students' copy, if there is a course */
 	struct demo_list demos;  /* empty if they are left out */
 	struct site_page *pages; /* owned; stages and their lessons in course order, then the others */
-	size_t pages_n;
+	size_t pages_n, pages_cap;
 	struct site_file *files; /* owned */
-	size_t files_n;
+	size_t files_n, files_cap;
 	struct buf search; /* owned; the rows of the search index */
 };
 

@@ -2,6 +2,7 @@
 #include <glob.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/files.h"
 #include "base/workspace.h"
 #include "course/course_copy.h"
@@ -38,8 +39,7 @@ static int add_page(struct site *s, struct site_page page, const char *path, str
 		const char *line = buf_cstr(&text);
 		page.title = strncmp(line, "# ", 2) == 0 ?
 			arena_printf(&s->arena, "%.*s", (int)strcspn(line + 2, "\n"), line + 2) : page.word;
-		s->pages = xrealloc(s->pages, (s->pages_n + 1) * sizeof *s->pages);
-		s->pages[s->pages_n++] = page;
+		HEAP_APPEND(s->pages, s->pages_n, s->pages_cap, page);
 	}
 	buf_done(&text);
 	return rc;
@@ -194,8 +194,7 @@ void site_close(struct site *s)
 
 void site_add_file(struct site *s, const char *name, struct buf *text)
 {
-	s->files = xrealloc(s->files, (s->files_n + 1) * sizeof *s->files);
-	s->files[s->files_n++] = (struct site_file){ arena_printf(&s->arena, "%s", name), *text };
+	HEAP_APPEND(s->files, s->files_n, s->files_cap, (struct site_file){ arena_printf(&s->arena, "%s", name), *text });
 	*text = BUF_EMPTY;
 }
 

@@ -17,7 +17,7 @@ struct candidate {
 
 struct candidates {
 	struct candidate *all; /* owned */
-	size_t n;
+	size_t n, cap;
 };
 
 /* Efficiency tests come first, and randomized fault tests last. Otherwise, busier runs come first. `typed` restricts

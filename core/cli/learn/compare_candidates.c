@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "export/runfile.h"
 #include "learner/catalogue/catalogue.h"
 
@@ -46,7 +47,7 @@ void candidates_find(struct candidates *c, const struct workspace *w, const stru
 		free(run);
 		if (!path)
 			continue;
-		c->all = xrealloc(c->all, (c->n + 1) * sizeof *c->all);
+		c->all = heap_room(c->all, c->n, &c->cap, sizeof *c->all);
 		c->all[c->n] = (struct candidate){ .test = t, .path = path };
 		count_traffic(&c->all[c->n++]);
 	}

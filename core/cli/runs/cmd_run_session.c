@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "fabric/server_node.h"
 #include "judge/lab/registry.h"
@@ -355,8 +356,8 @@ static void note_wait(struct session *s, uint64_t begin_seq)
 {
 	struct play *p = s->play;
 	struct request_waits *w = &s->waits;
-	w->wait = arena_room(&p->arena, w->wait, w->n, &w->cap, sizeof *w->wait);
-	w->wait[w->n++] = (struct request_wait){ begin_seq, trace_count(p->trace), play_now(p) };
+	ARENA_APPEND(&p->arena, w->wait, w->n, w->cap,
+		(struct request_wait){ begin_seq, trace_count(p->trace), play_now(p) });
 }
 
 /* A fault or a request in the form that the trace records. */
@@ -525,12 +526,8 @@ static bool take_line(struct session *s)
 static void script_add(struct session_script *s, const struct event *e)
 {
 	struct slice line = run_command_of(e);
-	if (s->n == s->cap) {
-		s->cap = s->cap ? s->cap * 2 : 16;
-		s->line = xrealloc(s->line, s->cap * sizeof *s->line);
-	}
-	s->line[s->n++] = (struct session_line){ .seq = e->seq, .t_ns = e->t_ns,
-		.text = xasprintf("%.*s", SLICE_ARG(line)), .is_refresh = event_is_note(e, NOTE_REFRESH) };
+	HEAP_APPEND(s->line, s->n, s->cap, (struct session_line){ .seq = e->seq, .t_ns = e->t_ns,
+		.text = xasprintf("%.*s", SLICE_ARG(line)), .is_refresh = event_is_note(e, NOTE_REFRESH) });
 }
 
 int session_script_read(struct session_script *s, struct store_run *r, int64_t until_ns, int64_t until_seq,

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "base/files.h"
 #include "base/locked_folder.h"
@@ -80,15 +81,12 @@ static bool is_any(const char *name)
 static char **names_in(const char *folder, bool (*wanted)(const char *))
 {
 	DIR *d = opendir(folder);
-	char **names = xcalloc(1, sizeof *names);
-	size_t n = 0;
-	for (struct dirent *x = d ? readdir(d) : NULL; x; x = readdir(d)) {
-		if (!wanted(x->d_name))
-			continue;
-		names = xrealloc(names, (n + 2) * sizeof *names);
-		names[n++] = xstrdup(x->d_name);
-		names[n] = NULL;
-	}
+	char **names = nullptr;
+	size_t n = 0, cap = 0;
+	for (struct dirent *x = d ? readdir(d) : NULL; x; x = readdir(d))
+		if (wanted(x->d_name))
+			HEAP_APPEND(names, n, cap, xstrdup(x->d_name));
+	HEAP_APPEND(names, n, cap, nullptr);
 	if (d)
 		closedir(d);
 	return names;

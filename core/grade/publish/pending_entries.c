@@ -1,5 +1,6 @@
 #include "pending_entries.h"
 
+#include "base/array.h"
 #include "grade/intake/records.h"
 #include "grade/score/grade_runs.h"
 
@@ -33,12 +34,11 @@ static int add_entries(struct semester *t, struct pending_entries *all, const js
 	rows = semester_own(t, ledger_parse_column(&t->ledger, rows, "people", e));
 	const json_t *row;
 	list_foreach(rows, row) {
-		all->entry = arena_room(&t->arena, all->entry, all->n, &all->cap, sizeof *all->entry);
-		all->entry[all->n++] = (struct pending_entry){ .id = json_text(row, "id"),
+		ARENA_APPEND(&t->arena, all->entry, all->n, all->cap, (struct pending_entry){ .id = json_text(row, "id"),
 			.who = json_text(row, "who"), .lab = json_text(row, "lab"),
 			.people = json_get(row, "people"), .shard = (int)record_int(row, "shard"),
 			.shards = (int)record_int(row, "shards"), .run = record_int(run, "number"),
-			.command = json_text(run, "command") };
+			.command = json_text(run, "command") });
 	}
 	return rows ? 0 : -1;
 }

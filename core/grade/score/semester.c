@@ -1,5 +1,6 @@
 #include "semester.h"
 
+#include "base/array.h"
 #include "grade/intake/people/identity.h"
 #include "grade/intake/records.h"
 #include "assignments.h"
@@ -187,12 +188,10 @@ void semester_done(struct semester *t)
 size_t semester_add_to_student(struct semester *t, size_t position, json_t *person)
 {
 	size_t at = person_index_put(&t->index, position, person);
-	if (at == t->students_n) {
-		t->student = arena_room(&t->arena, t->student, t->students_n, &t->students_cap, sizeof *t->student);
-		t->student[t->students_n++] = (struct student){ .person = json_array_get(t->index.people, at),
-			.records = semester_array(t),
-			.lab = arena_zero(&t->arena, t->labs_n * sizeof *t->student->lab) };
-	}
+	if (at == t->students_n)
+		ARENA_APPEND(&t->arena, t->student, t->students_n, t->students_cap,
+			(struct student){ .person = json_array_get(t->index.people, at), .records = semester_array(t),
+			.lab = arena_zero(&t->arena, t->labs_n * sizeof *t->student->lab) });
 	json_array_append(t->student[at].records, person);
 	return at;
 }

@@ -22,6 +22,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/costly_asserts.h"
 #include "ddmin.h"
 
@@ -362,11 +363,7 @@ static void open_after(struct search *s, uint32_t lane)
 
 static void trail_push(struct search *s, uint32_t op)
 {
-	if (s->trail_n == s->trail_cap) {
-		s->trail_cap = s->trail_cap ? s->trail_cap * 2 : s->n + 8;
-		s->trail = xrealloc(s->trail, s->trail_cap * sizeof *s->trail);
-	}
-	s->trail[s->trail_n++] = op;
+	HEAP_APPEND(s->trail, s->trail_n, s->trail_cap, op);
 }
 
 static void flip_taken(struct search *s, uint32_t maybe)
@@ -399,10 +396,7 @@ static void note_best(struct search *s)
 {
 	if (s->placed < s->best_placed || (s->placed == s->best_placed && s->best_n))
 		return;
-	if (s->best_cap < s->trail_n) {
-		s->best_cap = s->trail_cap;
-		s->best = xrealloc(s->best, s->best_cap * sizeof *s->best);
-	}
+	s->best = heap_room(s->best, s->trail_n, &s->best_cap, sizeof *s->best);
 	if (s->trail_n > s->low)
 		memcpy(s->best + s->low, s->trail + s->low, (s->trail_n - s->low) * sizeof *s->best);
 	s->best_n = s->low = s->trail_n;
@@ -427,10 +421,7 @@ static void undo_to(struct search *s, size_t trail)
 
 static int64_t *next_room(struct states *s, size_t n)
 {
-	if (s->next_cap < n + 2) {
-		s->next_cap = 2 * n + 8;
-		s->next = xrealloc(s->next, s->next_cap * sizeof *s->next);
-	}
+	s->next = heap_room(s->next, n + 1, &s->next_cap, sizeof *s->next);
 	return s->next;
 }
 
@@ -484,8 +475,7 @@ static void key_make(struct search *s, uint32_t state)
 static void frame_push(struct search *s, struct frame f)
 {
 	if (s->depth == s->stack_cap) {
-		s->stack_cap = s->stack_cap ? s->stack_cap * 2 : 64;
-		s->stack = xrealloc(s->stack, s->stack_cap * sizeof *s->stack);
+		s->stack = heap_room(s->stack, s->depth, &s->stack_cap, sizeof *s->stack);
 		s->sets = xrealloc(s->sets, s->stack_cap * s->words * 2 * sizeof *s->sets);
 	}
 	uint64_t *open = s->sets + s->depth * s->words * 2;

@@ -1,4 +1,6 @@
 /* history_bank.c - the invariants of Jepsen's bank test. Each read returns all balances, as a map or a list. */
+#include <stdckdint.h>
+
 #include "base/hash_table.h"
 #include "ops_file.h"
 
@@ -30,7 +32,7 @@ static struct balances add_up(const struct edn_table *t, int64_t read)
 		b.valid &= items.at[i] == EDN_NIL || edn_int64(t, items.at[i], &balance);
 		b.missing |= items.at[i] == EDN_NIL;
 		b.negative |= balance < 0;
-		b.valid &= !__builtin_add_overflow(b.total, balance, &b.total);
+		b.valid &= !ckd_add(&b.total, b.total, balance);
 	}
 	return b;
 }

@@ -1,5 +1,7 @@
 /* history_counter.c - counters. Reads that are marked as final come after the system had time to converge, so they
  * decide `eventual` as in Maelstrom: each is the sum of the completed adds and of any that may have taken effect. */
+#include <stdckdint.h>
+
 #include "counter_sums.h"
 #include "ops_file.h"
 
@@ -38,7 +40,7 @@ static const struct lin_op *only_add_of(const struct ops_file *f, int64_t sum, i
 {
 	const struct lin_op *found = NULL;
 	int64_t lacking, excess;
-	if (__builtin_sub_overflow(sum, read, &lacking) || __builtin_sub_overflow(read, sum, &excess))
+	if (ckd_sub(&lacking, sum, read) || ckd_sub(&excess, read, sum))
 		return NULL;
 	for (const struct lin_op *op = f->op; op < f->op + f->n; op++) {
 		if (op->f == LIN_READ || (op->value != lacking && op->value != excess))

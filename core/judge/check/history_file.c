@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/hash_table.h"
 #include "base/text.h"
 
@@ -46,10 +47,8 @@ static uint32_t client_of(struct reader *x, int64_t process)
 {
 	struct history_file *h = x->h;
 	uint32_t client = pair_number(&x->clients, process, 0);
-	if (client == h->clients) {
-		x->pending = arena_room(h->values.arena, x->pending, h->clients, &x->pending_cap, sizeof *x->pending);
-		x->pending[h->clients++] = 0;
-	}
+	if (client == h->clients)
+		ARENA_APPEND(h->values.arena, x->pending, h->clients, x->pending_cap, 0);
 	return client;
 }
 
@@ -67,12 +66,11 @@ static int invoke(struct reader *x, const struct history_event *event, uint32_t 
 			history_file_show(h, field[FIELD_PROCESS]), h->op[x->pending[client] - 1].call_line);
 	if (h->n == HISTORY_OPS_MAX)
 		return err_set(e, "line %u: exceeded the limit of %d operations", event->line, HISTORY_OPS_MAX);
-	h->op = arena_room(h->values.arena, h->op, h->n, &x->op_cap, sizeof *h->op);
-	h->op[h->n++] = (struct recorded_op){ .process = field[FIELD_PROCESS],
+	ARENA_APPEND(h->values.arena, h->op, h->n, x->op_cap, (struct recorded_op){ .process = field[FIELD_PROCESS],
 		.f = history_plain_name(&h->values, field[FIELD_F]), .key = field[FIELD_KEY], .input = field[FIELD_VALUE],
 		.output = EDN_NIL, .call = call, .call_line = event->line, .client = (int)client, .outcome = OUTCOME_INFO,
 		.call_index = index_of(x, event), .call_time = field[FIELD_TIME], .ret_time = EDN_NIL, .error = EDN_NIL,
-		.node = field[FIELD_NODE], .final = slice_is(edn_text(&h->values, field[FIELD_FINAL]), "true") };
+		.node = field[FIELD_NODE], .final = slice_is(edn_text(&h->values, field[FIELD_FINAL]), "true") });
 	x->pending[client] = h->n;
 	return 0;
 }
@@ -113,9 +111,9 @@ static int complete(struct reader *x, const struct history_event *event, uint32_
 static void add_fault(struct reader *x, const struct history_event *event)
 {
 	struct history_file *h = x->h;
-	h->fault = arena_room(h->values.arena, h->fault, h->faults, &x->fault_cap, sizeof *h->fault);
-	h->fault[h->faults++] = (struct recorded_fault){ .f = event->field[FIELD_F], .value = event->field[FIELD_VALUE],
-		.after = x->events, .line = event->line };
+	ARENA_APPEND(h->values.arena, h->fault, h->faults, x->fault_cap,
+		(struct recorded_fault){ .f = event->field[FIELD_F], .value = event->field[FIELD_VALUE], .after = x->events,
+		.line = event->line });
 }
 
 /* Logs of several clients that were concatenated, not merged, look like a history without concurrency. */

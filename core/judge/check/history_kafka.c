@@ -4,6 +4,7 @@
  *   :f :poll    [[:poll]], completed as [[:poll {"7" [[OFFSET 1] ...]}]]
  *   :f :assign  ["7" "8"]
  *   :f :crash   the client restarts as a new process */
+#include "base/array.h"
 #include "check_kafka.h"
 #include "ops_file.h"
 
@@ -44,8 +45,7 @@ bool kafka_history_fits(const struct history_file *h)
 
 static void add(struct reader *r, int64_t key, int64_t offset, int64_t value)
 {
-	r->entry = arena_room(r->values->arena, r->entry, r->n, &r->cap, sizeof *r->entry);
-	r->entry[r->n++] = (struct kafka_entry){ key, offset, value };
+	ARENA_APPEND(r->values->arena, r->entry, r->n, r->cap, (struct kafka_entry){ key, offset, value });
 }
 
 static struct kafka_entries take(struct reader *r)

@@ -3,13 +3,7 @@
 
 #include <stdlib.h>
 
-static void *grow(void *list, size_t n, size_t *cap, size_t size)
-{
-	if (n < *cap)
-		return list;
-	*cap = n + n / 2 + 64;
-	return xrealloc(list, *cap * size);
-}
+#include "base/array.h"
 
 void txn_graph_report(struct txn_graph *g, struct txn_anomaly x)
 {
@@ -24,14 +18,14 @@ void txn_graph_link(struct txn_graph *g, struct txn_edge e)
 	if (e.from == e.to || e.to == TXN_NONE)
 		return;
 	assert(e.from < g->n);
-	g->arcs = grow(g->arcs, g->arcs_n, &g->arcs_cap, sizeof *g->arcs);
+	g->arcs = heap_room(g->arcs, g->arcs_n, &g->arcs_cap, sizeof *g->arcs);
 	g->arcs[g->arcs_n] = (struct txn_arc){ e, g->first_arc[e.from] };
 	g->first_arc[e.from] = g->arcs_n++;
 }
 
 uint32_t txn_graph_target(struct txn_graph *g, struct txn_target t)
 {
-	g->targets = grow(g->targets, g->targets_n, &g->targets_cap, sizeof t);
+	g->targets = heap_room(g->targets, g->targets_n, &g->targets_cap, sizeof t);
 	g->targets[g->targets_n] = t;
 	return g->n + g->targets_n++;
 }

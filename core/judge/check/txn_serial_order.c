@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/hash_table.h"
 
 enum { NEVER_WRITTEN = -1 };
@@ -61,10 +62,8 @@ static void index_reads(struct store *s, const struct txn *txns, size_t n)
 			if (t->micro[k].f != TXN_READ)
 				continue;
 			size_t version = pair_number(&s->versions, t->micro[k].key, t->micro[k].value);
-			if (version == s->read) {
-				s->first_read = arena_room(s->versions.arena, s->first_read, s->read, &cap, sizeof *s->first_read);
-				s->first_read[s->read++] = t->ret;
-			}
+			if (version == s->read)
+				ARENA_APPEND(s->versions.arena, s->first_read, s->read, cap, t->ret);
 			if (t->ret < s->first_read[version])
 				s->first_read[version] = t->ret;
 		}

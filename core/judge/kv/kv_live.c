@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "judge/lab/query.h"
 #include "judge/play/diagnosis/suspects.h"
 #include "judge/play/kit.h"
@@ -125,8 +126,7 @@ void kv_live_request(struct play *p, struct op *op)
 	if (original)
 		kv_add_try(p, kept, original->tries[0]);
 	kv_add_try(p, kept, op);
-	kv->ops = arena_room(play_arena(p), kv->ops, kv->n, &kv->cap, sizeof *kv->ops);
-	kv->ops[kv->n++] = kept;
+	ARENA_APPEND(play_arena(p), kv->ops, kv->n, kv->cap, kept);
 }
 
 /* --- replies --- */

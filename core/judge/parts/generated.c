@@ -1,5 +1,6 @@
 #include "generated.h"
 
+#include "base/array.h"
 #include "judge/play/scene.h"
 
 enum { STEP_MS = 2, PAUSE_LEAST_MS = 100, PAUSE_MOST_MS = 700, NEAR_STEPS = 6, FAR_STEPS = 60 };
@@ -24,8 +25,7 @@ struct generated *generated_begin(struct play *p, int subject, lane_set byzantin
 
 void generated_add(struct generated *g, struct step s)
 {
-	g->steps = arena_room(play_arena(g->play), g->steps, g->n, &g->cap, sizeof *g->steps);
-	g->steps[g->n++] = s;
+	ARENA_APPEND(play_arena(g->play), g->steps, g->n, g->cap, s);
 }
 
 /* --- the network --- */

@@ -1,6 +1,7 @@
 /* proxy.c - see proxy.h. In a test, a request's ID is its position in the history plus FIRST_ID. */
 #include "proxy.h"
 
+#include "base/array.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/live_check.h"
 #include "judge/lab/phase.h"
@@ -33,10 +34,8 @@ static struct proxied_call **typed_call(struct play *p, int64_t id)
 {
 	struct typed_calls *calls = PLAY_STATE(p, struct typed_calls);
 	size_t index = (size_t)live_index_of(p, play_text(p, "%lld", (long long)id));
-	if (index == calls->n) {
-		calls->at = arena_room(play_arena(p), calls->at, calls->n, &calls->cap, sizeof *calls->at);
-		calls->at[calls->n++] = NULL;
-	}
+	if (index == calls->n)
+		ARENA_APPEND(play_arena(p), calls->at, calls->n, calls->cap, NULL);
 	return &calls->at[index];
 }
 

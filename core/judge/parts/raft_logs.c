@@ -7,6 +7,7 @@
 #include "trace/field.h"
 #include "raft.h"
 
+#include "base/array.h"
 #include "judge/lab/query.h"
 #include "judge/lab/wording.h"
 
@@ -420,10 +421,8 @@ static void need_same_entries(struct raft *r, struct play *p, const struct event
 		return;
 	for (size_t pos = 0, i = (size_t)prev; json_item_next(entries, &pos, &entry); i++) {
 		int64_t term = term_of(entry), index = (int64_t)i + 1;
-		if (i == sent->n) {
-			sent->at = arena_room(play_arena(p), sent->at, sent->n, &sent->cap, sizeof *sent->at);
-			sent->at[sent->n++] = (struct raft_sent_entry){ 0 };
-		}
+		if (i == sent->n)
+			ARENA_APPEND(play_arena(p), sent->at, sent->n, sent->cap, (struct raft_sent_entry){ 0 });
 		struct raft_sent_entry *old = &sent->at[i];
 		if (old->is_committed && index <= commit && term > 0 && old->term > 0 && term != old->term)
 			FAIL_AS(p, &other_entry, .at = { old->seq, e->seq }, .n = { index, old->term, term, prev });

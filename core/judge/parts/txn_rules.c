@@ -1,6 +1,7 @@
 /* txn_rules.c - own writes, availability, convergence and durability of transactions. */
 #include "txn_rules.h"
 
+#include "base/array.h"
 #include "base/hash_table.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/query.h"
@@ -314,8 +315,7 @@ static void add_writes(struct play *p, struct writers *w, const struct txn *t)
 		if (t->micro[i].f == TXN_READ)
 			continue;
 		pair_number(&w->index, t->micro[i].key, t->micro[i].value);
-		w->call_seq = arena_room(play_arena(p), w->call_seq, w->n, &w->cap, sizeof *w->call_seq);
-		w->call_seq[w->n++] = t->call;
+		ARENA_APPEND(play_arena(p), w->call_seq, w->n, w->cap, t->call);
 	}
 }
 

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "play.h"
 
 /* A request that a node was given, by which an answer is recognised (PAST_PROVEN). */
@@ -128,11 +129,8 @@ static void note_request(struct play *p, struct reader *reader, const struct eve
 {
 	if (!trace_is_request(p->trace, e))
 		return;
-	if (reader->given_n == reader->given_cap) {
-		reader->given_cap = reader->given_cap ? reader->given_cap * 2 : 64;
-		reader->given = xrealloc(reader->given, reader->given_cap * sizeof *reader->given);
-	}
-	reader->given[reader->given_n++] = (struct given){ trace_exchange(p->trace, e), e->seq };
+	HEAP_APPEND(reader->given, reader->given_n, reader->given_cap,
+		(struct given){ trace_exchange(p->trace, e), e->seq });
 }
 
 /* The first one of that number: of those that come again, nobody can tell which is answered. */
@@ -184,12 +182,7 @@ static struct past_run *past_until(struct play *p, uint64_t seq, enum past kind)
 	if (!p->past[kind])
 		p->past[kind] = past_new(p, kind);
 	struct past_run *r = p->past[kind];
-	if (seq >= r->cap) {
-		size_t cap = seq + seq / 2 + 1024;
-		r->at = xrealloc(r->at, cap * sizeof *r->at);
-		memset(r->at + r->cap, 0, (cap - r->cap) * sizeof *r->at);
-		r->cap = cap;
-	}
+	r->at = heap_room_zeroed(r->at, seq, &r->cap, sizeof *r->at);
 	while (r->seen < seq)
 		take_event(p, r, trace_at(p->trace, ++r->seen));
 	return r;

@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "process/bounded_call.h"
 #include "trace/byzantine_mark.h"
 #include "judge/lab/calls.h"
@@ -136,10 +137,7 @@ static void swap_items(struct agenda_item *a, struct agenda_item *b)
 
 void play_agenda_add(struct play *p, int64_t t_ns, void (*fn)(struct play *, void *), void *arg)
 {
-	if (p->agenda_n == p->agenda_cap) {
-		p->agenda_cap = p->agenda_cap ? p->agenda_cap * 2 : 64;
-		p->agenda = xrealloc(p->agenda, p->agenda_cap * sizeof *p->agenda);
-	}
+	p->agenda = heap_room(p->agenda, p->agenda_n, &p->agenda_cap, sizeof *p->agenda);
 	size_t i = p->agenda_n++;
 	p->agenda[i] = (struct agenda_item){ .t_ns = t_ns, .order = p->agenda_order++, .fn = fn, .arg = arg };
 	for (; i > 0 && sooner(&p->agenda[i], &p->agenda[(i - 1) / 2]); i = (i - 1) / 2)
@@ -968,10 +966,7 @@ json_t *play_keep_json(struct play *p, json_t *doc)
 {
 	if (!doc)
 		return NULL;
-	if (p->docs_n == p->docs_cap) {
-		p->docs_cap = p->docs_cap ? p->docs_cap * 2 : 64;
-		p->docs = xrealloc(p->docs, p->docs_cap * sizeof(json_t *));
-	}
+	p->docs = heap_room(p->docs, p->docs_n, &p->docs_cap, sizeof(json_t *));
 	return p->docs[p->docs_n++] = doc;
 }
 

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "net/net.h"
 #include "kit.h"
 #include "play.h"
@@ -65,8 +66,7 @@ static struct socks *set_of(struct play *p)
 static void set_add(struct socks *set, struct sock *s)
 {
 	if (set->n == set->cap) {
-		set->cap = set->cap ? 2 * set->cap : 16;
-		set->live = xrealloc(set->live, set->cap * sizeof *set->live);
+		set->live = heap_room(set->live, set->n, &set->cap, sizeof *set->live);
 		set->fds = xrealloc(set->fds, set->cap * sizeof *set->fds);
 		set->polled = xrealloc(set->polled, set->cap * sizeof *set->polled);
 	}

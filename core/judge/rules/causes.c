@@ -11,6 +11,7 @@
  * A stamp is one number, or a vector with one for each node (Mattern, Virtual Time and Global States of Distributed
  * Systems, 1989). A vector also says what has *not* happened before: so none of its entries may be greater than what
  * can have come in messages. */
+#include "base/array.h"
 #include "base/sorted_search.h"
 #include "judge/lab/calls.h"
 #include "judge/lab/claims.h"
@@ -133,15 +134,7 @@ static void add_stamp(struct play *p, struct stamps *s, int node, struct stamp s
 	raise_most(s, s->most[node], stamp.entry);
 	stamp.most = arena_alloc(play_arena(p), size);
 	memcpy(stamp.most, s->most[node], size);
-	if (s->n[node] == s->cap[node]) {
-		size_t cap = s->cap[node] ? 2 * s->cap[node] : 64;
-		struct stamp *more = arena_alloc(play_arena(p), cap * sizeof *more);
-		if (s->n[node])
-			memcpy(more, s->of[node], s->n[node] * sizeof *more);
-		s->of[node] = more;
-		s->cap[node] = cap;
-	}
-	s->of[node][s->n[node]++] = stamp;
+	ARENA_APPEND(play_arena(p), s->of[node], s->n[node], s->cap[node], stamp);
 	s->all++;
 }
 

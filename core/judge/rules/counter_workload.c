@@ -1,6 +1,7 @@
 /* counter_workload.c - an eventually consistent counter: which adds a read must count, and which it may. */
 #include "counter_workload.h"
 
+#include "base/array.h"
 #include "judge/check/counter_sums.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/live_check.h"
@@ -185,8 +186,7 @@ static void collect_adds(struct play *p, struct node_adds *by_node)
 			continue;
 		struct node_adds *adds = &by_node[op->node];
 		int64_t before = adds->n ? adds->at[adds->n - 1].acknowledged : 0;
-		adds->at = arena_room(play_arena(p), adds->at, adds->n, &adds->cap, sizeof *adds->at);
-		adds->at[adds->n++] = (struct running_sum){ op, before + op->value };
+		ARENA_APPEND(play_arena(p), adds->at, adds->n, adds->cap, (struct running_sum){ op, before + op->value });
 	}
 }
 

@@ -1,4 +1,5 @@
 /* kafka_verdict.c - reads a run's history for check_kafka.h, makes the final polls, and words the verdict. */
+#include "base/array.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/live_check.h"
 #include "judge/play/diagnosis/suspects.h"
@@ -25,8 +26,7 @@ struct list {
 
 static void add(struct play *p, struct list *l, int64_t key, int64_t offset, int64_t value)
 {
-	l->at = arena_room(play_arena(p), l->at, l->n, &l->cap, sizeof *l->at);
-	l->at[l->n++] = (struct kafka_entry){ key, offset, value };
+	ARENA_APPEND(play_arena(p), l->at, l->n, l->cap, (struct kafka_entry){ key, offset, value });
 }
 
 static struct kafka_entries entries(struct list l)

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "trace/message_fault.h"
 #include "trace/node_steps.h"
 
@@ -43,8 +44,7 @@ static uint32_t count(struct arena *a, struct counters *c, uint64_t key)
 	for (size_t i = 0; i < c->n; i++)
 		if (c->counter[i].key == key)
 			return c->counter[i].count++;
-	c->counter = arena_room(a, c->counter, c->n, &c->cap, sizeof *c->counter);
-	c->counter[c->n++] = (struct counter){ key, 1 };
+	ARENA_APPEND(a, c->counter, c->n, c->cap, (struct counter){ key, 1 });
 	return 0;
 }
 

@@ -1,5 +1,6 @@
 #include "message_mutator.h"
 
+#include "base/array.h"
 #include "trace/field.h"
 
 enum { FIRST_KIND = ALTERED_NUMBER, KINDS = ALTERED_COUNT - FIRST_KIND, ENVELOPE_BYTES = 200 };
@@ -53,8 +54,7 @@ static void learn_value(struct message_mutator *m, struct slice value)
 	for (size_t i = k->values_n; i-- > 0;)
 		if (slice_is(value, k->values[i]))
 			return;
-	k->values = arena_room(play_arena(m->play), k->values, k->values_n, &k->values_cap, sizeof *k->values);
-	k->values[k->values_n++] = arena_copy(play_arena(m->play), value).s;
+	ARENA_APPEND(play_arena(m->play), k->values, k->values_n, k->values_cap, arena_copy(play_arena(m->play), value).s);
 }
 
 /* It is or contains a signed message or a certificate. */
@@ -77,12 +77,9 @@ static void learn_message(struct message_mutator *m, struct slice body)
 	struct knowledge *k = &m->known;
 	if (k->messages_n && slice_eq(k->messages[k->messages_n - 1], body))
 		return;
-	k->messages = arena_room(play_arena(m->play), k->messages, k->messages_n, &k->messages_cap, sizeof *k->messages);
-	k->messages[k->messages_n++] = body;
-	if (body.n && !message_has_signature(body) && has_signatures(body)) {
-		k->batches = arena_room(play_arena(m->play), k->batches, k->batches_n, &k->batches_cap, sizeof *k->batches);
-		k->batches[k->batches_n++] = body;
-	}
+	ARENA_APPEND(play_arena(m->play), k->messages, k->messages_n, k->messages_cap, body);
+	if (body.n && !message_has_signature(body) && has_signatures(body))
+		ARENA_APPEND(play_arena(m->play), k->batches, k->batches_n, k->batches_cap, body);
 	struct slice value;
 	if (field_string(play_arena(m->play), body, m->format->value, &value) == FIELD_READ && value.n)
 		learn_value(m, value);

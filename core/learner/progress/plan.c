@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "learner/catalogue/catalogue.h"
 #include "learner/workspace/reference.h"
 #include "road.h"
@@ -15,7 +16,7 @@ enum { CAPSTONE_STAGE = 8 };
 
 static void add(struct plan *p, struct task t)
 {
-	p->tasks = xrealloc(p->tasks, (p->n + 1) * sizeof *p->tasks);
+	p->tasks = heap_room(p->tasks, p->n, &p->cap, sizeof *p->tasks);
 	t.from = p->hours;
 	p->hours += t.hours;
 	p->tasks[p->n++] = t;

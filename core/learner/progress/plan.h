@@ -23,7 +23,7 @@ struct task {
 
 struct plan {
 	struct task *tasks; /* owned */
-	size_t n;
+	size_t n, cap;
 	double hours;       /* of all */
 	unsigned done;      /* the learner's score */
 	unsigned unlisted;  /* labs that are left out because dlab.json does not list them */

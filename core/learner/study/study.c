@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "course/course_view.h"
 #include "learner/workspace/workspace_labs.h"
 #include "changes.h"
@@ -19,19 +20,16 @@ static int part_index(const struct study *s, const struct part *part)
 static void load_lab(struct study *s, const struct lab *lab)
 {
 	s->lab = lab;
+	size_t tests_cap = 0, parts_cap = 0;
 	s->tests_n = 0;
 	s->parts_n = 0;
 	for (const struct test *t = catalogue_next_test(lab, NULL); t; t = catalogue_next_test(lab, t)) {
-		s->tests = xrealloc(s->tests, (s->tests_n + 1) * sizeof *s->tests);
-		s->parts = xrealloc(s->parts, (s->tests_n + 1) * sizeof(const struct part *));
 		if (part_index(s, catalogue_part(t)) < 0 && !catalogue_is_optional(lab, t->part))
-			s->parts[s->parts_n++] = catalogue_part(t);
-		s->tests[s->tests_n++] = (struct study_test){ .test = t, .part = part_index(s, catalogue_part(t)) };
+			HEAP_APPEND(s->parts, s->parts_n, parts_cap, catalogue_part(t));
+		HEAP_APPEND(s->tests, s->tests_n, tests_cap, { .test = t, .part = part_index(s, catalogue_part(t)) });
 	}
-	if (s->parts_n == 0) { /* a course can hide all of a lab's tests */
-		s->parts = xrealloc(s->parts, sizeof(const struct part *));
-		s->parts[s->parts_n++] = NULL;
-	}
+	if (s->parts_n == 0) /* a course can hide all of a lab's tests */
+		HEAP_APPEND(s->parts, s->parts_n, parts_cap, nullptr);
 }
 
 static enum study_result stored_result(const struct progress_row *row)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "runner/jobs.h"
 
@@ -36,9 +37,7 @@ static bool is_refuted(const struct shrink *s, const struct candidate *c)
 
 static void refute(struct shrink *s, const struct candidate *c)
 {
-	if ((s->refuted_n & (s->refuted_n - 1)) == 0) /* full: the size is a power of two */
-		s->refuted = xrealloc(s->refuted, (s->refuted_n ? 2 * s->refuted_n : 1) * sizeof *s->refuted);
-	s->refuted[s->refuted_n++] = fingerprint(s, c);
+	HEAP_APPEND(s->refuted, s->refuted_n, s->refuted_cap, fingerprint(s, c));
 }
 
 static bool breaks_rule(const struct shrink *s, const struct result *r)
@@ -287,5 +286,5 @@ void shrink_done(struct shrink *s)
 	free(s->refuted);
 	s->kept = NULL;
 	s->refuted = NULL;
-	s->kept_n = s->refuted_n = 0;
+	s->kept_n = s->refuted_n = s->refuted_cap = 0;
 }

@@ -30,7 +30,7 @@ struct shrink {
 	int64_t bare_ns;        /* when the run without any item breaks the rule in another failure; 0: it does not */
 	bool gave_up;           /* a candidate was left untried or undecided because of the budget */
 	uint64_t *refuted;      /* owned; fingerprints of lists that do not fail so */
-	size_t refuted_n;
+	size_t refuted_n, refuted_cap;
 	struct err *err;        /* borrowed while it runs */
 };
 

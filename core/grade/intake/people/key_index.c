@@ -2,13 +2,11 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
+
 void key_index_add(struct key_index *x, uint64_t key, size_t position)
 {
-	if (x->n == x->cap) {
-		x->cap = x->cap ? 2 * x->cap : 16;
-		x->entry = xrealloc(x->entry, x->cap * sizeof *x->entry);
-	}
-	x->entry[x->n++] = (struct key_entry){ key, position };
+	HEAP_APPEND(x->entry, x->n, x->cap, (struct key_entry){ key, position });
 }
 
 static int compare(const void *a, const void *b)

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "grade/intake/people/identity.h"
 #include "grade/intake/records.h"
 #include "grade/publish/pending_entries.h"
@@ -35,8 +36,7 @@ struct checker {
 
 void export_check_add_finding(struct export_check *check, struct arena *a, struct export_finding f)
 {
-	check->finding = arena_room(a, check->finding, check->n, &check->cap, sizeof *check->finding);
-	check->finding[check->n++] = f;
+	ARENA_APPEND(a, check->finding, check->n, check->cap, f);
 }
 
 static void add_repair(struct checker *c, struct export_finding *f, const char *purpose, const char *arguments)
@@ -72,10 +72,9 @@ static void withhold(struct checker *c, const struct student_result *row, const 
 		if (person && !json_get(member, "held"))
 			json_object_set_new(member, "held", json_array());
 		for (size_t k = 0; reason && k < c->term->labs_n; k++)
-			if (labs & LAB_BIT(k)) {
-				check->hold = arena_room(c->arena, check->hold, check->holds_n, &check->holds_cap, sizeof *check->hold);
-				check->hold[check->holds_n++] = (struct score_hold){ row->member[i], k, code ? code : NO_CODE, reason };
-			}
+			if (labs & LAB_BIT(k))
+				ARENA_APPEND(c->arena, check->hold, check->holds_n, check->holds_cap,
+					(struct score_hold){ row->member[i], k, code ? code : NO_CODE, reason });
 	}
 }
 

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "grade/canvas/canvas.h"
 #include "grade/intake/people/identity.h"
 #include "grade/intake/people/roster.h"
@@ -54,8 +55,7 @@ static struct push_target new_target(struct push_plan *p, const struct student_r
 
 static void add_target(struct push_plan *p, struct push_target t)
 {
-	p->target = arena_room(arena_of(p), p->target, p->n, &p->cap, sizeof *p->target);
-	p->target[p->n++] = t;
+	ARENA_APPEND(arena_of(p), p->target, p->n, p->cap, t);
 }
 
 /* An anonymous submission is found by its files. After an error, the targets only name those who get nothing. */

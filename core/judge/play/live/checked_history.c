@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "judge/lab/calls.h"
 #include "judge/lab/query.h"
 #include "judge/play/kit.h"
@@ -111,11 +112,7 @@ static void copy_progress(struct op *copy, const struct op *op)
 
 static void add_open(struct checked_history *h, const struct op *original, struct op *copy)
 {
-	if (h->open_n == h->open_cap) {
-		h->open_cap = h->open_cap ? 2 * h->open_cap : 16;
-		h->open = xrealloc(h->open, h->open_cap * sizeof *h->open);
-	}
-	h->open[h->open_n++] = (struct open_request){ .original = original, .copy = copy };
+	HEAP_APPEND(h->open, h->open_n, h->open_cap, (struct open_request){ .original = original, .copy = copy });
 }
 
 /* It examines each reply on its own, and all its rules apply whatever the nodes have done before. */
