@@ -6,10 +6,12 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/buf_take.h"
 #include "judge/play/live/live_command.h"
 #include "judge/play/live/live_workloads.h"
 #include "judge/play/live/monitor.h"
 #include "scenario/run_command.h"
+#include "trace/loops.h"
 #include "trace/work_meter.h"
 
 enum { LIMIT_MS = 600000, SETUP_LIMIT_MS = 10000, SETUP_RETRY_MS = 50, SETUP_PAUSE_MS = 500, WINDOW_PARTS = 4 };
@@ -71,8 +73,7 @@ static void inject(struct live_commands *c, struct slice line)
 	struct roles roles = run_state_roles(&state);
 	struct buf full = BUF_EMPTY;
 	int rc = fault_command_expand(&full, &roles, line, &p->err);
-	struct slice kept = arena_copy(play_arena(p), buf_as_slice(&full));
-	buf_done(&full);
+	struct slice kept = buf_take(play_arena(p), &full);
 	if (rc != 0) {
 		err_wrap(&p->err, "the fault `%.*s`", SLICE_ARG(line));
 		p->result->figures = json_pack("{sb}", BENCH_BAD_FAULT, true);
@@ -117,13 +118,12 @@ static void read_work(struct play *p, uint64_t from_seq, int64_t from_ns, struct
 	struct node_performance *node)
 {
 	struct node_totals totals[NODES_MAX] = { { 0 } };
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		int64_t waited_ns = bottleneck_queue_time_ns(&p->lanes, e);
 		work_meter_add(meter, &p->lanes, e);
-		if (seq == from_seq)
+		if (e->seq == from_seq)
 			work_meter_restart(meter, from_ns);
-		if (seq > from_seq && waited_ns >= 0) {
+		if (e->seq > from_seq && waited_ns >= 0) {
 			totals[e->dst].messages++;
 			totals[e->dst].waited_ns += waited_ns;
 		}

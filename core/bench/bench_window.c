@@ -7,6 +7,7 @@
 #include "judge/play/live/monitor.h"
 #include "trace/field.h"
 #include "bench.h"
+#include "trace/loops.h"
 
 enum {
 	WARM_UP_ROUNDS = 2,
@@ -215,8 +216,7 @@ struct client_wait *bench_window_waits(const struct bench_window *w, size_t *cou
 	const struct history *requests = monitor_load_history(w->play);
 	struct client_wait *waits = arena_zero(play_arena(w->play), (history_count(requests) + 1) * sizeof *waits);
 	*count = 0;
-	for (size_t i = 0; i < history_count(requests); i++) {
-		const struct op *op = history_at(requests, i);
+	FOR_HISTORY_OPS(op, requests) {
 		struct client_wait wait = op->request.n ? wait_of(w, op) : (struct client_wait){ 0 };
 		if (wait.in_window_ns > 0)
 			waits[(*count)++] = wait;

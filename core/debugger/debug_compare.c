@@ -1,6 +1,7 @@
 #include "debug_replay.h"
 
 #include "base/text.h"
+#include "trace/loops.h"
 #include "trace/node_steps.h"
 
 enum { OUTPUT_COLUMNS = 400 };
@@ -30,8 +31,7 @@ static const struct event *find_in_step(const struct trace *t, const struct even
 const struct event *timed_step_crash(const struct trace *t, uint64_t step)
 {
 	int node = trace_at(t, step)->dst;
-	for (uint64_t seq = step + 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, step + 1) {
 		if (step_receiver(trace_lanes(t), e) == node || (e->src == node && e->kind == EVENT_KILL))
 			break;
 		if (e->src == node && e->kind == EVENT_EXIT)

@@ -11,6 +11,7 @@
 #include "process/writes.h"
 #include "report/report.h"
 #include "trace/byzantine_mark.h"
+#include "trace/loops.h"
 #include "trace/node_steps.h"
 
 enum { EVENT_COLUMNS = 400, SLOW_STEP_S = 10, EXIT_WAIT_MS = 1000 };
@@ -42,8 +43,7 @@ struct replay {
 /* Release 0.1.0 recorded it in init; later ones, in the start event. */
 static struct slice find_config(const struct trace *t)
 {
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1) {
 		struct slice key, value = event_start_config(e);
 		if (value.n)
 			return value;
@@ -387,8 +387,7 @@ static void survey(struct replay *r)
 {
 	r->router.node[r->node].keeps_time = r->keeps_time = !steps_are_lockstep(r->trace);
 	r->timed = (struct timed_replay){ .trace = r->trace, .router = &r->router, .process = r->process, .node = r->node };
-	for (uint64_t seq = 1; seq <= trace_count(r->trace); seq++) {
-		const struct event *e = trace_at(r->trace, seq);
+	FOR_TRACE(e, r->trace, 1) {
 		r->is_byzantine |= e->src == r->node && event_is_lie(e);
 		if (is_torn_write(e, r->node)) {
 			char *folder = node_data_dir(&r->cluster, r->node);

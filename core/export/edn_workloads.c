@@ -1,6 +1,7 @@
 #include "export_edn.h"
 
 #include "trace/canon.h"
+#include "trace/loops.h"
 #include "trace/proto.h"
 
 /* --- values --- */
@@ -169,8 +170,7 @@ const struct edn_form *edn_form_of(const struct edn_workload *w, const struct op
 static bool has_requests_of(const struct edn_workload *w, const struct history *h)
 {
 	bool found = false;
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h) {
 		if (w->foreign && strcmp(op->f, w->foreign) == 0)
 			return false;
 		found = found || fits(&w->forms[0], op);
@@ -180,8 +180,7 @@ static bool has_requests_of(const struct edn_workload *w, const struct history *
 
 static bool is_register(const struct history *h)
 {
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h) {
 		const struct edn_form *form = edn_form_of(&one_register, op);
 		struct slice reply = edn_body(op->answer);
 		if (op->status == OP_OK && (!form || (form->result && !(reply.s && json_member(reply, form->result).s))))

@@ -3,7 +3,9 @@
 
 #include <stdlib.h>
 
+#include "base/sort_order.h"
 #include "trace/canon.h"
+#include "trace/loops.h"
 #include "trace/op_facts.h"
 #include "trace/proto.h"
 #include "export.h"
@@ -62,18 +64,8 @@ static uint64_t attempt_key(const struct edn_form *form, struct slice request)
 	return key | 1;
 }
 
-static int by_invocation(const void *a, const void *b)
-{
-	uint64_t x = (*(const struct op *const *)a)->call_seq, y = (*(const struct op *const *)b)->call_seq;
-	return (x > y) - (x < y);
-}
-
-static int by_reply(const void *a, const void *b)
-{
-	uint64_t x = (*(struct operation *const *)a)->decisive->return_seq;
-	uint64_t y = (*(struct operation *const *)b)->decisive->return_seq;
-	return (x > y) - (x < y);
-}
+DEFINE_ORDER(by_invocation, const struct op *, ->call_seq)
+DEFINE_ORDER(by_reply, struct operation *, ->decisive->return_seq)
 
 static void add_request(struct writer *w, struct hash_table *attempts, const struct op *request)
 {
@@ -247,13 +239,12 @@ static void write_events(struct writer *w)
 {
 	size_t invoked = 0, replied = 0;
 	int64_t now_ns = 0;
-	for (uint64_t seq = 1; seq <= trace_count(w->run.trace); seq++) {
-		const struct event *e = trace_at(w->run.trace, seq);
+	FOR_TRACE(e, w->run.trace, 1) {
 		now_ns = e->t_ns;
 		write_fault(w, e);
-		while (invoked < w->n && w->op[invoked].first->call_seq <= seq)
+		while (invoked < w->n && w->op[invoked].first->call_seq <= e->seq)
 			invoke(w, &w->op[invoked++], now_ns);
-		while (replied < w->replied_n && w->replied[replied]->decisive->return_seq <= seq)
+		while (replied < w->replied_n && w->replied[replied]->decisive->return_seq <= e->seq)
 			complete(w, w->replied[replied++], now_ns);
 	}
 	for (int i = 0; i < w->clients; i++)

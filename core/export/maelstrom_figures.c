@@ -6,6 +6,7 @@
 #include "judge/rules/set_workload.h"
 #include "judge/rules/txn_verdict.h"
 #include "trace/canon.h"
+#include "trace/loops.h"
 
 enum { DUPLICATES_SHOWN = 48, WORST_STALE_SHOWN = 8 }; /* as in Jepsen */
 
@@ -69,8 +70,7 @@ static void add_unique_ids(struct edn_map *m, const struct maelstrom_outcome *o)
 {
 	struct id *ids = scratch(o, sizeof *ids);
 	size_t attempted = 0, n = 0;
-	for (size_t i = 0; i < history_count(history_of(o)); i++) {
-		const struct op *op = history_at(history_of(o), i);
+	FOR_HISTORY_OPS(op, history_of(o)) {
 		attempted += is_sent(op, "generate");
 		if (is_sent(op, "generate") && op->status == OP_OK)
 			ids[n++] = id_of(&o->run->arena, op);
@@ -153,11 +153,9 @@ static struct counter_sums final_sums(const struct maelstrom_outcome *o)
 {
 	struct counter_delta *deltas = scratch(o, sizeof *deltas);
 	size_t n = 0;
-	for (size_t i = 0; i < history_count(history_of(o)); i++) {
-		const struct op *op = history_at(history_of(o), i);
+	FOR_HISTORY_OPS(op, history_of(o))
 		if (is_sent(op, "add") && op->status != OP_FAILED)
 			deltas[n++] = (struct counter_delta){ op->value, op->status == OP_OK };
-	}
 	return counter_sums_of(&o->run->arena, deltas, n);
 }
 
@@ -181,8 +179,7 @@ static void add_counter(struct edn_map *m, const struct maelstrom_outcome *o)
 	struct buf *b = edn_map_key(m, "final-reads");
 	size_t n = 0;
 	buf_char(b, '(');
-	for (size_t i = 0; i < history_count(history_of(o)); i++) {
-		const struct op *op = history_at(history_of(o), i);
+	FOR_HISTORY_OPS(op, history_of(o)) {
 		if (op->final && op->status == OP_OK) {
 			buf_str(b, n++ ? " " : "");
 			edn_add_json(b, json_member(op->answer, "value"));
@@ -198,12 +195,10 @@ static void add_counter(struct edn_map *m, const struct maelstrom_outcome *o)
 /* The key of the operations that the verdict cites. */
 static struct slice failed_key(const struct maelstrom_outcome *o)
 {
-	for (size_t i = 0; i < history_count(history_of(o)); i++) {
-		const struct op *op = history_at(history_of(o), i);
+	FOR_HISTORY_OPS(op, history_of(o))
 		for (const uint64_t *seq = o->result->evidence; seq < o->result->evidence + EVIDENCE_MAX && *seq; seq++)
 			if (op->call_seq == *seq || op->return_seq == *seq)
 				return json_member(op->request, "key");
-	}
 	return SLICE("");
 }
 

@@ -1,4 +1,5 @@
 #include "maelstrom_store.h"
+#include "trace/loops.h"
 
 static void add_valid(struct edn_map *m, enum verdict v)
 {
@@ -20,8 +21,7 @@ struct tally {
 static struct tally count_operations(const struct history *h, const char *type)
 {
 	struct tally t = { 0 };
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h) {
 		if (!maelstrom_is_operation(op) || (type && strcmp(op->f, type) != 0))
 			continue;
 		t.all++;
@@ -104,8 +104,7 @@ static void add_net(struct edn_map *results, const struct maelstrom_outcome *o)
 {
 	const struct lanes *lanes = &o->run->lanes;
 	struct message_counts clients = { 0 }, servers = { 0 };
-	for (uint64_t seq = 1; seq <= trace_count(o->run->trace); seq++) {
-		const struct event *e = trace_at(o->run->trace, seq);
+	FOR_TRACE(e, o->run->trace, 1) {
 		struct message_counts *c = lane_is_client(lanes, e->src) || lane_is_client(lanes, e->dst) ? &clients : &servers;
 		bool is_both = e->kind == EVENT_CALL || e->kind == EVENT_REPLY;
 		c->sent += is_both || e->kind == EVENT_SEND;

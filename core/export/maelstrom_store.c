@@ -8,6 +8,7 @@
 
 #include "base/files.h"
 #include "plot_svg.h"
+#include "trace/loops.h"
 
 #define STORE "store"
 
@@ -60,8 +61,7 @@ static int write_export(struct source *s, FILE *f, struct err *e)
 
 static int write_node_log(struct source *s, FILE *f, struct err *)
 {
-	for (uint64_t seq = 1; seq <= trace_count(s->run.trace); seq++) {
-		const struct event *event = trace_at(s->run.trace, seq);
+	FOR_TRACE(event, s->run.trace, 1) {
 		if (event->kind != EVENT_LOG || event->src != s->node)
 			continue;
 		if (event->text.n)

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "base/array.h"
+#include "base/buf_take.h"
 #include "base/text.h"
 #include "judge/check/ddmin.h"
 #include "judge/lab/registry.h"
@@ -11,6 +12,7 @@
 #include "session/attack.h"
 #include "trace/call_origin.h"
 #include "search.h"
+#include "trace/loops.h"
 
 enum { STEPS_MAX = 10, WINDOW_MAX = 108, ANSWER_COST = 6000, PAUSE_MS = 1000, COMMAND_MAX = 200, EVENTS_MAX = 50000 };
 
@@ -33,8 +35,7 @@ static const char *request_command(struct arena *a, const struct lanes *lanes, c
 		else
 			json_print(&b, value);
 	}
-	const char *command = arena_copy(a, buf_as_slice(&b)).s;
-	buf_done(&b);
+	const char *command = buf_take(a, &b).s;
 	json_decref(body);
 	return command;
 }
@@ -69,13 +70,12 @@ struct attack_steps attack_steps_of_run(struct arena *a, const struct trace *tra
 	int ready = 0;
 	for (size_t i = 0; i < history_count(history); i++)
 		op_at[history_at(history, i)->call_seq] = history_at(history, i);
-	for (uint64_t seq = 1; seq <= trace_count(trace); seq++) {
-		const struct event *e = trace_at(trace, seq);
-		const struct op *op = op_at[seq];
+	FOR_TRACE(e, trace, 1) {
+		const struct op *op = op_at[e->seq];
 		input_ns = e->kind == EVENT_RECV || e->kind == EVENT_TIMER ? e->t_ns : input_ns;
 		int64_t t_ns = e->t_ns + (input_ns == e->t_ns ? NS_PER_US : 0); /* `go` does not finish its last instant */
 		struct attack_step step = { .pause_ns = t_ns > last_ns ? t_ns - last_ns : 0, .is_request = op != NULL,
-			.is_evidence = op && (is_cited(r, seq) || is_cited(r, op->return_seq)) };
+			.is_evidence = op && (is_cited(r, e->seq) || is_cited(r, op->return_seq)) };
 		if (e->kind == EVENT_READY && ready++ < lanes->nodes)
 			last_ns = e->t_ns;
 		if (!step.is_evidence && (e->t_ns > r->t_ns || (op && op_origin(op, lanes->nodes) == ORIGIN_POLL)))
@@ -139,9 +139,7 @@ static const char *commands_of(struct arena *a, const struct attack_steps *steps
 			buf_printf(&b, "go %lld\n", (long long)(x->pause_ns / NS_PER_MS));
 		buf_printf(&b, "%s%s\n%s", x->is_request && !x->waits ? "send " : "", x->command, tick);
 	}
-	const char *commands = arena_printf(a, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return commands;
+	return buf_take(a, &b).s;
 }
 
 static bool still_breaks(struct shrinker *x, const struct attack_steps *steps)
@@ -276,9 +274,7 @@ static const char *setup_of(struct question_search *s, const struct question *q,
 		node_settings_print(&b, slice_of(test->config));
 		buf_char(&b, '\n');
 	}
-	const char *setup = arena_copy(&s->quiz->arena, buf_as_slice(&b)).s;
-	buf_done(&b);
-	return setup;
+	return buf_take(&s->quiz->arena, &b).s;
 }
 
 static bool wins(struct question_search *s, const char *setup, const char *commands)

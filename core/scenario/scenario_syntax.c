@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "base/buf_take.h"
 #include "base/text.h"
 #include "vtime/time_units.h"
 #include "run_command.h"
@@ -237,9 +238,7 @@ static const char *take_nodes(struct arena *a, struct slice *text)
 	do
 		buf_slice(&names, line_take_word(text));
 	while (text->n && names.s[names.n - 1] == ',');
-	const char *nodes = arena_printf(a, "%s", buf_cstr(&names));
-	buf_done(&names);
-	return nodes;
+	return buf_take(a, &names).s;
 }
 
 static bool take_operands(struct arena *a, struct slice text, enum operands operands, struct condition *c)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/buf_take.h"
 #include "base/workspace.h"
 #include "judge/lab/registry.h"
 #include "judge/play/live/live_command.h"
@@ -56,8 +57,7 @@ static int execute(struct live_commands *c, struct slice typed, struct err *e)
 	struct buf text = BUF_EMPTY;
 	struct live_effect effect;
 	enum typed_result result = typed_command_translate(&state, typed, &text, e);
-	struct slice line = arena_copy(&p->arena, buf_as_slice(&text));
-	buf_done(&text);
+	struct slice line = buf_take(&p->arena, &text);
 	if (result == TYPED_INVALID || live_execute(c, line, &effect, e) != 0)
 		return -1;
 	live_await(p, &effect);

@@ -1,6 +1,7 @@
 #include "session_state.h"
 
 #include "trace/link_settings.h"
+#include "trace/loops.h"
 #include "trace/message_fault.h"
 #include "trace/reachability.h"
 #include "trace/rows.h"
@@ -115,11 +116,9 @@ static bool is_waiting(const struct trace *t, const struct event *e)
 /* The lose and hold faults whose message is not sent yet, in flight, or held. */
 static void print_pending(struct buf *b, const struct trace *t)
 {
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1)
 		if (message_fault_is_pending(t, e))
 			buf_printf(b, "  %.*s%s\n", SLICE_ARG(e->text), is_waiting(t, e) ? " (waiting)" : "");
-	}
 }
 
 /* Each message as `deliver`, `lose` and `redeliver` name it. */
@@ -158,9 +157,7 @@ void session_state_print(struct buf *b, struct live_commands *c)
 void session_state_print_missed(struct buf *b, const struct trace *t, const struct fault *repair)
 {
 	struct fault f[2];
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1)
 		if (is_waiting(t, e) && event_faults(trace_lanes(t), e, f) == 1 && fault_cancels(repair, f))
 			buf_printf(b, "%.*s hit nothing\n", SLICE_ARG(e->text));
-	}
 }

@@ -1,5 +1,7 @@
 #include "message_fault.h"
 
+#include "loops.h"
+
 bool message_fault_can_name(const struct trace *t, const struct event *e)
 {
 	const struct lanes *l = trace_lanes(t);
@@ -45,11 +47,9 @@ const struct event *message_fault_target(const struct trace *t, const struct eve
 
 static const struct event *arrival_after(const struct trace *t, const struct event *send, uint64_t after)
 {
-	for (uint64_t seq = after + 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, after + 1)
 		if (e->msg == send->msg && (e->kind == EVENT_RECV || e->kind == EVENT_DROP))
 			return e;
-	}
 	return NULL;
 }
 

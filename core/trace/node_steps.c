@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "event_types.h"
+#include "loops.h"
 
 enum { EVENTS_CHECKED = 512 };
 
@@ -33,11 +34,9 @@ bool message_is_forged(const struct trace *t, const struct event *e)
 /* Only what the node has printed comes between the input and its costs. */
 bool step_takes_time(const struct trace *t, const struct event *input)
 {
-	for (uint64_t seq = input->seq + 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, input->seq + 1)
 		if (e->kind != EVENT_LOG && e->kind != EVENT_BAD && e->kind != EVENT_LINT && e->kind != EVENT_NOTE)
 			return e->kind == EVENT_COST && e->src == input->dst && e->t_ns == input->t_ns;
-	}
 	return false;
 }
 
@@ -47,8 +46,7 @@ bool steps_are_lockstep(const struct trace *t)
 {
 	int64_t input_ns[NODES_MAX] = { 0 };
 	bool is_paying[NODES_MAX] = { false };
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1) {
 		int receiver = step_receiver(trace_lanes(t), e), writer = step_writer(trace_lanes(t), e);
 		if (receiver != LANE_NONE) {
 			input_ns[receiver] = e->t_ns;

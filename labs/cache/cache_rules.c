@@ -3,6 +3,7 @@
 #include "array.h"
 #include "field.h"
 #include "kit.h"
+#include "loops.h"
 #include "op_claims.h"
 #include "phase.h"
 #include "query.h"
@@ -49,10 +50,8 @@ size_t store_reads(struct play *p)
 {
 	const struct trace *t = play_trace(p);
 	size_t reads = 0;
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1)
 		reads += e->kind == EVENT_RECV && e->dst == store_lane(p) && slice_is(trace_type_name(t, e->type), "read");
-	}
 	return reads;
 }
 

@@ -2,6 +2,7 @@
  *
  * Nodes send no messages to each other. The clients play the database: they hand a node the bytes that other versions
  * wrote. A node's only state is its schema version, which must survive a crash. */
+#include "buf_take.h"
 #include "claims.h"
 #include "codec_checks.h"
 #include "day.h"
@@ -68,8 +69,7 @@ static struct request request_begin(struct play *p, struct rng *rng, struct buf 
 static struct expectation *request_end(struct request *r)
 {
 	buf_char(r->body, '}');
-	r->e->bytes = arena_copy(play_arena(r->p), buf_as_slice(&r->bytes));
-	buf_done(&r->bytes);
+	r->e->bytes = buf_take(play_arena(r->p), &r->bytes);
 	return r->e;
 }
 
@@ -465,8 +465,7 @@ static void play_rolling_upgrade(struct play *p)
 		if (i > 0)
 			sample_unknown_fields(play_rng(p), play_arena(p), &rows[i].account);
 		proto_encode(&bytes, &rows[i].account, NULL);
-		rows[i].bytes = arena_copy(play_arena(p), buf_as_slice(&bytes));
-		buf_done(&bytes);
+		rows[i].bytes = buf_take(play_arena(p), &bytes);
 	}
 	for (int upgraded = 0; upgraded < play_nodes(p); upgraded++) {
 		play_need_answer(p, play_ask(p, upgraded, "{\"type\":\"upgrade\"}"));

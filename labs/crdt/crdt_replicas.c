@@ -3,6 +3,7 @@
  * In a play, op->extra is the place in the trace of the last final read before the operation. Otherwise it is 0. */
 #include "crdt.h"
 
+#include "buf_take.h"
 #include "op_claims.h"
 #include "phase.h"
 #include "scene.h"
@@ -65,8 +66,7 @@ struct op *crdt_send(struct play *p, int node,
 	struct op draft = { .node = node };
 	struct buf b = BUF_EMPTY;
 	next(p, &draft, play_rng(p), &b, NULL);
-	struct slice body = arena_copy(play_arena(p), buf_as_slice(&b));
-	buf_done(&b);
+	struct slice body = buf_take(play_arena(p), &b);
 	struct op *op = crdt_send_body(p, node, body.s);
 	op->key = draft.key;
 	op->value = draft.value;

@@ -3,6 +3,7 @@
  * Some words repeat, so a word cannot serve as its own ID. All words here are JSON strings. */
 #include "crdt.h"
 
+#include "buf_take.h"
 #include "calls.h"
 #include "op_claims.h"
 
@@ -41,9 +42,7 @@ static const char *say_words(struct play *p, const json_t *list, size_t from, si
 		json_print(&b, json_array_get(list, i));
 		buf_char(&b, ',');
 	}
-	const char *words = play_text(p, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return words;
+	return buf_take(play_arena(p), &b).s;
 }
 
 static const char *text_of(struct play *p, const struct op *read, size_t from, size_t to)

@@ -6,6 +6,7 @@
 
 #include "canon.h"
 #include "field.h"
+#include "loops.h"
 #include "phase.h"
 #include "query.h"
 #include "suspects.h"
@@ -267,11 +268,9 @@ int64_t page_of(struct play *p, const struct event *e)
 
 const struct event *first_read(struct play *p, uint64_t from, lane_set readers)
 {
-	for (uint64_t seq = from; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), from)
 		if (e->kind == EVENT_SEND && (readers & lane_bit(e->src)) && page_of(p, e) >= 0)
 			return e;
-	}
 	return NULL;
 }
 

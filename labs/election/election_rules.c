@@ -3,6 +3,7 @@
 #include "field.h"
 #include "hint_conditions.h"
 #include "live_check.h"
+#include "loops.h"
 #include "phase.h"
 #include "pollers.h"
 #include "query.h"
@@ -382,11 +383,9 @@ static uint64_t late_detection(struct play *p)
 	uint64_t crash = state(p)->disturbed;
 	if (!crash || trace_at(t, crash)->kind != EVENT_KILL)
 		return 0;
-	for (uint64_t seq = crash; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, crash)
 		if (e->kind == EVENT_SEND && event_is(p, e, "election"))
-			return e->t_ns - trace_at(t, crash)->t_ns >= ELECTION_DEADLINE_MS / 2 * NS_PER_MS ? seq : 0;
-	}
+			return e->t_ns - trace_at(t, crash)->t_ns >= ELECTION_DEADLINE_MS / 2 * NS_PER_MS ? e->seq : 0;
 	return 0;
 }
 

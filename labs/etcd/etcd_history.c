@@ -2,6 +2,7 @@
 
 #include "array.h"
 #include "carried.h"
+#include "loops.h"
 #include "phase.h"
 #include "query.h"
 
@@ -96,11 +97,10 @@ static int count_arrivals(struct play *p, const struct op *op, const char *value
 	const struct trace *t = play_trace(p);
 	const char *encoded = etcd_quote(p, value);
 	int copies = 0;
-	for (uint64_t seq = op->call_seq; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, op->call_seq) {
 		if (e->kind == EVENT_RECV && e->src == op->node && text_holds_value(trace_body(t, e), slice_of(encoded))) {
 			copies++;
-			*last = seq;
+			*last = e->seq;
 		}
 	}
 	return copies;

@@ -5,6 +5,7 @@
 #include "generals.h"
 
 #include "claims.h"
+#include "loops.h"
 #include "parts/generated.h"
 #include "parts/near_signature.h"
 #include "scene.h"
@@ -318,8 +319,7 @@ static const struct order *check_relay(struct simulation *s, const struct event 
 /* `told` gets the nodes that were sent each order of each campaign in time. */
 static void check_relays(struct simulation *s, lane_set told[CAMPAIGNS][ORDERS])
 {
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(s->p)); seq++) {
-		const struct event *e = trace_at(play_trace(s->p), seq);
+	FOR_TRACE(e, play_trace(s->p), 1) {
 		if (!is_relay(s, e) || !lane_is_node(play_lanes(s->p), e->dst) || e->dst == e->src)
 			continue;
 		const struct order *o = check_relay(s, e);

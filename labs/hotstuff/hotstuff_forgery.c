@@ -3,6 +3,7 @@
 
 #include "canon.h"
 #include "inject.h"
+#include "loops.h"
 
 int hotstuff_valid_signatures(struct play *p, struct slice qc, const char *type)
 {
@@ -36,11 +37,9 @@ static int64_t qc_view(struct play *p, const struct event *e)
 static const struct event *first_copy(struct play *p, const struct event *forged)
 {
 	int64_t view = qc_view(p, forged);
-	for (uint64_t seq = forged->seq + 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), forged->seq + 1)
 		if (e->src == forged->dst && qc_view(p, e) == view && valid_signatures(p, e) < bft_quorum(p))
 			return e;
-	}
 	return NULL;
 }
 

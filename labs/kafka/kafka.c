@@ -1,5 +1,6 @@
 /* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
  * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
+#include "buf_take.h"
 #include "day.h"
 #include "kafka.h"
 #include "live_setup.h"
@@ -184,8 +185,7 @@ static const struct op *start_send(struct play *p, int node, struct op message, 
 {
 	struct buf body = BUF_EMPTY;
 	print_send(&body, &message, message.client);
-	struct slice text = arena_copy(play_arena(p), buf_as_slice(&body));
-	buf_done(&body);
+	struct slice text = buf_take(play_arena(p), &body);
 	struct op *op = play_send_body(p, -1, node, text, timeout_ms);
 	op->key = message.key;
 	op->value = message.value;

@@ -3,6 +3,7 @@
  * of the one that the consumer was given. */
 #include <stdckdint.h>
 
+#include "buf_take.h"
 #include "kafka.h"
 #include "phase.h"
 #include "query.h"
@@ -98,8 +99,7 @@ static struct op *begin_request(struct play *p, struct buf *body, int64_t group,
 	int node = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
 	for (int i = 0; i < play_nodes(p) && !play_is_up(p, node); i++)
 		node = (node + 1) % play_nodes(p);
-	struct slice text = arena_copy(play_arena(p), buf_as_slice(body));
-	buf_done(body);
+	struct slice text = buf_take(play_arena(p), body);
 	struct op *op = play_send_body(p, -1, node, text, KAFKA_ATTEMPT_MS);
 	op->key = group;
 	op->value = value;

@@ -8,6 +8,7 @@
 #include "copies.h"
 #include "field.h"
 #include "kafka.h"
+#include "loops.h"
 #include "query.h"
 #include "scene.h"
 #include "suspects.h"
@@ -132,8 +133,7 @@ void need_unique_metadata(struct play *p)
 {
 	struct store s = { .value = SLICE_NONE }, *past = NULL;
 	size_t n = 0, cap = 0;
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		if (!replay(p, &s, e) || (n && json_same(s.value, past[n - 1].value)))
 			continue;
 		if (n && slice_is(trace_type_name(play_trace(p), e->type), "write"))

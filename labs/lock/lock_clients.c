@@ -1,5 +1,6 @@
 #include "lock.h"
 
+#include "loops.h"
 #include "pollers.h"
 #include "scene.h"
 #include "swarm.h"
@@ -267,12 +268,10 @@ static const struct op *last_change(struct play *p, const struct znode *z)
 {
 	const struct history *h = play_history(p);
 	const struct op *last = NULL;
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h)
 		if (op->status == OP_OK && op->node == z->owner && op->key == z->lock &&
 			(op_is(op, "enqueue") || op_is(op, "release")) && (!last || op->return_seq > last->return_seq))
 			last = op;
-	}
 	return last;
 }
 

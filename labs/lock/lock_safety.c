@@ -1,6 +1,8 @@
 #include "field.h"
 #include "live_check.h"
 #include "lock.h"
+#include "loops.h"
+#include "sort_order.h"
 #include "suspects.h"
 
 #include <stdlib.h>
@@ -39,11 +41,7 @@ static bool precedes(const struct op *a, const struct op *b)
 
 /* --- replies --- */
 
-static int by_token(const void *a, const void *b)
-{
-	const struct znode *x = a, *y = b;
-	return x->token != y->token ? (x->token > y->token) - (x->token < y->token) : x->lock - y->lock;
-}
+DEFINE_ORDER(by_token, struct znode, .token, .lock)
 
 /* A live run has the names that its requests have used, and NULL after them. */
 static const char *name_of(struct play *p, int lock)
@@ -206,12 +204,10 @@ static void need_no_later_holder(struct checker *c, const struct record *first, 
 static bool may_be_recreated(struct checker *c, const struct record *r, const struct op *listing)
 {
 	const struct history *h = play_history(c->play);
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h)
 		if (op->node == r->znode.owner && op_is(op, "enqueue") && op->key == r->znode.lock &&
 			op->call_seq > r->seen->call_seq && op->call_seq < listing->return_seq)
 			return true;
-	}
 	return false;
 }
 
@@ -279,12 +275,10 @@ static const struct op *last_release(struct checker *c, const struct record *r)
 {
 	const struct history *h = play_history(c->play);
 	const struct op *last = NULL;
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h)
 		if (op->node == r->znode.owner && op_is(op, "release") && op->key == r->znode.lock &&
 			op->call_seq < r->deleted->return_seq && op->call_seq > (last ? last->call_seq : 0))
 			last = op;
-	}
 	return last;
 }
 
@@ -446,11 +440,7 @@ static void check_write(struct checker *c, const struct op *op)
 
 /* --- the history --- */
 
-static int by_reply(const void *a, const void *b)
-{
-	uint64_t x = (*(const struct op *const *)a)->return_seq, y = (*(const struct op *const *)b)->return_seq;
-	return (x > y) - (x < y);
-}
+DEFINE_ORDER(by_reply, const struct op *, ->return_seq)
 
 static void check_reply(struct checker *c, const struct op *op)
 {
@@ -473,8 +463,7 @@ void need_lock_safety(struct play *p)
 	const struct op **replied = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof(struct op *));
 	struct checker c = { .play = p };
 	size_t n = 0;
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h) {
 		if (op_is(op, "enqueue") && !c.enqueued[op->node][op->key])
 			c.enqueued[op->node][op->key] = op;
 		if (op->status == OP_OK || (op->status == OP_FAILED && op->code == 22 && op_is(op, "write")))

@@ -1,5 +1,6 @@
 #include "lsm.h"
 
+#include "buf_take.h"
 #include "field.h"
 #include "live_check.h"
 #include "query.h"
@@ -57,9 +58,7 @@ static const char *quote(struct play *p, const char *text)
 {
 	struct buf b = BUF_EMPTY;
 	buf_json_string(&b, slice_of(text));
-	const char *quoted = arena_copy(play_arena(p), buf_as_slice(&b)).s;
-	buf_done(&b);
-	return quoted;
+	return buf_take(play_arena(p), &b).s;
 }
 
 const struct op *lsm_send_value(struct play *p, int64_t key, const char *value)

@@ -1,6 +1,7 @@
 #include "pbft.h"
 
 #include "array.h"
+#include "loops.h"
 #include "parts/bft.h"
 
 static const struct wording other_sum = { "Correct replies: the sum reflects all earlier requests",
@@ -34,13 +35,11 @@ static bool is_same_request(struct play *p, const struct event *a, const struct 
 
 static void need_same_sum(struct play *p, const struct event *reply, const struct event *state)
 {
-	for (uint64_t seq = state->seq; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), state->seq)
 		if (e->kind == EVENT_REPLY && is_same_request(p, e, reply) && is_result(p, e) &&
 			bft_int(e, "number") == bft_int(reply, "number") && bft_int(e, "sum") != bft_int(reply, "sum"))
-			FAIL_AS(p, &other_sum, .at = { reply->seq, seq, state->seq },
+			FAIL_AS(p, &other_sum, .at = { reply->seq, e->seq, state->seq },
 				.n = { bft_int(e, "number"), bft_int(e, "sum"), bft_int(reply, "sum") });
-	}
 }
 
 void pbft_need_no_false_state(struct play *p)
@@ -48,11 +47,10 @@ void pbft_need_no_false_state(struct play *p)
 	const struct event *state[NODES_MAX] = { 0 };
 	if (lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		if (event_is_lie(e) && e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->dst) &&
 			slice_is(trace_type_name(play_trace(p), e->type), "state")) {
-			const struct event *end = message_end(p, seq);
+			const struct event *end = message_end(p, e->seq);
 			state[e->dst] = end && end->kind == EVENT_RECV && !state[e->dst] ? e : state[e->dst];
 		} else if (e->kind == EVENT_REPLY && is_result(p, e) && state[e->src]) {
 			need_same_sum(p, e, state[e->src]);
@@ -99,8 +97,7 @@ void pbft_need_no_early_checkpoint(struct play *p)
 	size_t n = 0, cap = 0;
 	if (lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		if (e->kind != EVENT_REPLY || !is_result(p, e))
 			continue;
 		size_t i = n;

@@ -1,6 +1,7 @@
 #include "pbft.h"
 
 #include "array.h"
+#include "loops.h"
 #include "parts/bft.h"
 #include "phase.h"
 
@@ -127,8 +128,7 @@ void pbft_need_equal_checkpoints(struct play *p)
 	struct checkpoints all = { 0 };
 	if (lane_set_count(play_traitors(p)) > faults_tolerated(p))
 		return;
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		const struct checkpoint *c = record(p, &all, e);
 		if (!c)
 			continue;
@@ -160,21 +160,20 @@ void pbft_need_windows(struct play *p)
 	int64_t assigned = 0;
 	if (lane_set_count(play_traitors(p)) > faults_tolerated(p))
 		return;
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		int64_t number = number_sent(p, e, "pre_prepare");
 		int64_t prepared = number_sent(p, e, "prepare");
 		record(p, &all, e);
 		if (prepared > BACKUP_WINDOW && !(play_traitors(p) & lane_bit(e->src)) &&
 			prepared - highest_stable(p, &all, e->src) > BACKUP_WINDOW)
-			FAIL_AS(p, &beyond_watermark, .at = { seq }, .n = { prepared, highest_stable(p, &all, e->src) },
+			FAIL_AS(p, &beyond_watermark, .at = { e->seq }, .n = { prepared, highest_stable(p, &all, e->src) },
 				.claims = { bft_claim_trigger(p, e) });
 		if (number <= assigned)
 			continue;
 		assigned = number;
 		int64_t stable = highest_stable(p, &all, e->src);
 		if (number - stable > PRIMARY_WINDOW && !play_traitors(p))
-			FAIL_AS(p, &beyond_window, .at = { seq }, .n = { number, stable, PRIMARY_WINDOW });
+			FAIL_AS(p, &beyond_window, .at = { e->seq }, .n = { number, stable, PRIMARY_WINDOW });
 	}
 }
 

@@ -5,6 +5,7 @@
  * miss the views that n4 leads. A history is too short for a checkpoint. */
 #include "pbft.h"
 
+#include "buf_take.h"
 #include "parts/bft_generated.h"
 #include "parts/near_signature.h"
 #include "situation.h"
@@ -54,9 +55,7 @@ static const char *json_string_of(struct play *p, struct slice text)
 {
 	struct buf b = BUF_EMPTY;
 	buf_json_string(&b, text);
-	const char *quoted = play_text(p, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return quoted;
+	return buf_take(play_arena(p), &b).s;
 }
 
 const char *pbft_members(struct play *p, const char *type, int64_t view, int64_t number, const char *digest)

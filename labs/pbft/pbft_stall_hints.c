@@ -1,5 +1,6 @@
 #include "pbft.h"
 
+#include "loops.h"
 #include "parts/bft.h"
 #include "scene.h"
 
@@ -18,8 +19,7 @@ struct slot {
 static struct votes votes_at(struct play *p, struct slot s, const char *type)
 {
 	struct votes v = { 0 };
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		bool is_own = e->kind == EVENT_SEND && e->src == s.node;
 		if ((!is_own && (e->kind != EVENT_RECV || e->dst != s.node)) || !event_is(p, e, type))
 			continue;

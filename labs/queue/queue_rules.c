@@ -5,6 +5,7 @@
  * new ones. */
 #include "array.h"
 #include "field.h"
+#include "loops.h"
 #include "op_facts.h"
 #include "query.h"
 #include "queue.h"
@@ -521,8 +522,7 @@ static struct rules collect(struct play *p, size_t values)
 		if (op->data && op_counts(op) && has_arrived(p, op) &&
 			(op->status != OP_FAILED || request_of(op)->kind == QUEUE_RECEIVE))
 			r.op[r.n++] = op;
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		if (e->kind != EVENT_KILL && e->kind != EVENT_READY && e->kind != EVENT_RESUME)
 			continue;
 		ARENA_APPEND(play_arena(p), r.outage, r.outages, cap, e);

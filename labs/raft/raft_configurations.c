@@ -5,6 +5,7 @@
 #include "field.h"
 #include "hint_conditions.h"
 #include "kit.h"
+#include "loops.h"
 #include "query.h"
 #include "raft_steps.h"
 #include "wording.h"
@@ -90,11 +91,9 @@ static lane_set requested(struct play *p, const char *field, uint64_t before, bo
 {
 	const struct history *h = play_history(p);
 	lane_set nodes = 0;
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h)
 		if (op->call_seq && op->call_seq < before && (with_rejected || op->status != OP_FAILED))
 			nodes |= named_in(p, op, field);
-	}
 	return nodes;
 }
 
@@ -255,8 +254,7 @@ void raft_need_configurations(struct play *p)
 	if (raft_world(p)->raft.log.has_foretold) /* a crash has swallowed apply reports, perhaps that of a change */
 		return;
 	append(&all, p, (struct configuration){ .members = initial });
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1) {
 		if (e->kind == EVENT_START)
 			all.known[e->src] = initial;
 		else if (e->kind == EVENT_APPLY)

@@ -3,6 +3,7 @@
 #include "copies.h"
 #include "field.h"
 #include "kit.h"
+#include "loops.h"
 #include "op_claims.h"
 #include "query.h"
 #include "replication.h"
@@ -124,11 +125,9 @@ void need_refused_by_follower(struct play *p, const struct op *op)
 
 static bool may_have_led(const struct history *h, const struct op *request)
 {
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_HISTORY_OPS(op, h)
 		if (op->node == request->node && op_is(op, "failover") && op->call_seq < request->return_seq)
 			return true;
-	}
 	return request->node == 0;
 }
 

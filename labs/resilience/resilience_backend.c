@@ -4,6 +4,7 @@
  * checked until the queue is empty. The same holds after a `work` with a repeated id, which a backend may deduplicate.
  * A restarted backend may remember its last `tune`, so its jobs are not checked until the next one. */
 #include "array.h"
+#include "loops.h"
 #include "phase.h"
 #include "query.h"
 #include "resilience.h"
@@ -195,8 +196,7 @@ static void on_message(struct backend *b, const struct event *e)
 static void check_backend(struct play *p, enum lesson_part part, int node)
 {
 	struct backend b = { .p = p, .part = part, .node = node };
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		if (e->kind == EVENT_START && e->src == node) {
 			b = (struct backend){ .p = p, .part = part, .node = node, .was_tuned = b.was_tuned,
 				.has_old_tune = b.was_tuned, .ids = b.ids, .ids_n = b.ids_n, .ids_cap = b.ids_cap };

@@ -1,3 +1,4 @@
+#include "loops.h"
 #include "sidecar.h"
 
 /* --- configurations --- */
@@ -127,8 +128,7 @@ void attempts_read(struct attempts *as, struct play *p, const struct config *lat
 	const struct trace *t = play_trace(p);
 	*as = (struct attempts){ .p = p, .latest = latest };
 	as->all = arena_zero(play_arena(p), ((size_t)attempts_since(p, 0, ANY_NODE) + 1) * sizeof *as->all);
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1) {
 		struct slice type = trace_type_name(t, e->type);
 		bool is_work = e->kind == EVENT_SEND && e->src == PROXY && lane_is_node(play_lanes(p), e->dst) &&
 			slice_is(type, "work");

@@ -2,6 +2,7 @@
  * knows exactly which events precede each barrier. */
 #include "stream.h"
 
+#include "loops.h"
 #include "no_verdict.h"
 #include "phase.h"
 #include "scene.h"
@@ -117,12 +118,11 @@ static uint64_t stale_arrival(const struct stream_job *j, int from, int to)
 	const struct trace *t = play_trace(j->p);
 	if (!j->restored)
 		return 0;
-	for (uint64_t seq = j->restored->call_seq; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, j->restored->call_seq) {
 		const struct event *sent = e->kind == EVENT_RECV && e->src == from &&
 			e->dst == to ? trace_message(t, e->msg) : NULL;
 		if (sent && sent->seq < j->restored->call_seq)
-			return seq;
+			return e->seq;
 	}
 	return 0;
 }

@@ -5,6 +5,7 @@
  * validator signs anything, forges the others' votes, and relays messages alone or in n4's own gossip format. */
 #include "tendermint.h"
 
+#include "buf_take.h"
 #include "canon.h"
 #include "situation.h"
 
@@ -95,9 +96,7 @@ static const char *batch_as_gossip(struct simulation *s)
 	for (int i = 0; i < s->batch_n; i++)
 		json_array_append_new(s->gossip_list, json_deep_copy(play_json(s->p, slice_of(s->batch[i].body))));
 	json_print(&b, s->gossip);
-	const char *body = play_text(s->p, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return body;
+	return buf_take(play_arena(s->p), &b).s;
 }
 
 /* Each message comes from its author, unless the Byzantine validator relays them. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "buf_take.h"
 #include "canon.h"
 #include "claims.h"
 #include "kit.h"
@@ -62,9 +63,7 @@ static const char *id_pattern(struct play *p, const struct op *op, struct interv
 			buf_char(&pattern, *at);
 		at += length ? length : 1;
 	}
-	text = play_text(p, "%s", buf_cstr(&pattern));
-	buf_done(&pattern);
-	return text;
+	return buf_take(play_arena(p), &pattern).s;
 }
 
 /* With a file or a message, a node can check its clock against the last incarnation's. */

@@ -1,14 +1,13 @@
 #include "demo.h"
 
+#include "base/buf_take.h"
 #include "scenario/run_command.h"
 
 static const char *expanded(const struct scenario *s, const char *text, const struct variables *v, struct arena *arena)
 {
 	struct buf b = BUF_EMPTY;
 	variables_expand(&b, v, &s->lanes, text);
-	const char *copy = arena_printf(arena, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return copy;
+	return buf_take(arena, &b).s;
 }
 
 /* A reply belongs to the first claim after it. */

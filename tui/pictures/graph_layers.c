@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/compare.h"
+#include "base/sort_order.h"
 #include "graph.h"
 
 struct search {
@@ -80,11 +81,7 @@ static void remove_empty_layers(struct graph *g)
 	}
 }
 
-static int by_wish(const void *pa, const void *pb)
-{
-	const struct wish *a = pa, *b = pb;
-	return a->row != b->row ? (a->row > b->row) - (a->row < b->row) : a->visit - b->visit;
-}
+DEFINE_ORDER(by_wish, struct wish, .row, .visit)
 
 /* The mean row of its nearest neighbours in the layers from `low` to `high`. A chain's first branch is straight.
  * NAN if it has no neighbour there. */

@@ -1,6 +1,7 @@
 /* site_layout.c - the frame around each page, and the pages that list others. */
 #include <stdlib.h>
 
+#include "base/buf_take.h"
 #include "base/compare.h"
 #include "base/files.h"
 #include "course/course_text.h"
@@ -60,9 +61,7 @@ const char *site_demo_links(struct site *s, const struct scenario *demo)
 	add_link(&b, "demos.html", "All demos");
 	if (lesson)
 		add_link(&b, lesson->file, arena_printf(&s->arena, "Lesson: %s", lesson->word));
-	const char *links = arena_printf(&s->arena, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return links;
+	return buf_take(&s->arena, &b).s;
 }
 
 /* --- pages from Markdown --- */

@@ -10,6 +10,7 @@
 #include "process/status_line.h"
 #include "report/report.h"
 #include "runner/fallback.h"
+#include "trace/loops.h"
 #include "verdict/explain.h"
 #include "maelstrom_options.h"
 
@@ -102,8 +103,7 @@ static void print_logs(void *ctx, const struct trace *t, const struct history *)
 {
 	const struct lanes *lanes = trace_lanes(t);
 	struct buf line = BUF_EMPTY;
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1) {
 		if (!is_logged(ctx, e->kind))
 			continue;
 		line.n = 0;

@@ -4,6 +4,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/buf_take.h"
 #include "base/compare.h"
 #include "grade/intake/records.h"
 
@@ -234,9 +235,7 @@ const char *canvas_message(struct canvas *c)
 {
 	struct buf message = BUF_EMPTY;
 	canvas_reply_print_error(&message, buf_as_slice(&c->body));
-	const char *copy = arena_printf(&c->arena, "%s", buf_cstr(&message));
-	buf_done(&message);
-	return copy;
+	return buf_take(&c->arena, &message).s;
 }
 
 /* The request reached the server, which then hung or closed the connection. */

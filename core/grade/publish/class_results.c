@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/buf_take.h"
 #include "grade/intake/csv.h"
 #include "grade/intake/people/identity.h"
 #include "grade/intake/people/roster.h"
@@ -149,12 +150,10 @@ void student_summarize(struct student_result *s, const struct grade *g, int n, s
 			buf_printf(&flaky, "%s%s/%s (%lld of %lld)", flaky.n ? ", " : "", g[i].lab, g[i].test,
 				(long long)g[i].passed, (long long)g[i].seeds);
 	}
-	s->flaky = arena_printf(a, "%s", buf_cstr(&flaky));
-	buf_done(&flaky);
+	s->flaky = buf_take(a, &flaky).s;
 	struct buf unsafe = BUF_EMPTY;
 	grades_print_unsafe(&unsafe, g, n);
-	s->unsafe = arena_printf(a, "%s", buf_cstr(&unsafe));
-	buf_done(&unsafe);
+	s->unsafe = buf_take(a, &unsafe).s;
 }
 
 /* Work that is not graded takes the row out of the tables, unless that would hide the score of another assignment. */

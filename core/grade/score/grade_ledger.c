@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/buf_take.h"
 #include "base/file_list.h"
 #include "base/files.h"
 #include "grade/intake/output_folder.h"
@@ -17,9 +18,7 @@ const char *ledger_json_text(struct arena *a, const json_t *doc)
 {
 	struct buf b = BUF_EMPTY;
 	json_print(&b, doc);
-	const char *text = arena_copy(a, buf_as_slice(&b)).s;
-	buf_done(&b);
-	return text;
+	return buf_take(a, &b).s;
 }
 
 const char *ledger_hash(struct arena *a, const char *text)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/hash_table.h"
+#include "base/sort_order.h"
 
 /* An offset that is known to hold a message, and the first operation that showed it. */
 struct record {
@@ -59,13 +60,7 @@ static const struct kafka_entry *find_key(struct kafka_entries list, int64_t key
 
 /* --- the logs --- */
 
-static int compare_records(const void *a, const void *b)
-{
-	const struct kafka_entry *x = &((const struct record *)a)->entry, *y = &((const struct record *)b)->entry;
-	if (x->key != y->key)
-		return x->key < y->key ? -1 : 1;
-	return (x->offset > y->offset) - (x->offset < y->offset);
-}
+DEFINE_ORDER(compare_records, struct record, .entry.key, .entry.offset)
 
 static void add_send(struct checker *c, const struct kafka_op *op)
 {

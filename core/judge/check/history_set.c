@@ -7,6 +7,7 @@
 
 #include "base/compare.h"
 #include "base/hash_table.h"
+#include "base/sort_order.h"
 #include "ops_file.h"
 
 enum { LINEARIZABLE, EVENTUAL };
@@ -143,11 +144,7 @@ static struct consistency_report rank_elements(struct arena *a, struct set *s)
 	return pass;
 }
 
-static int by_rank(const void *a, const void *b)
-{
-	const struct element *x = a, *y = b;
-	return (x->rank > y->rank) - (x->rank < y->rank);
-}
+DEFINE_ORDER(by_rank, struct element, .rank)
 
 /* Walks down the chain, tracking the earliest known element that the current read lacks. That element must not be
  * known before the read starts, nor before the add of any element in the read starts. */

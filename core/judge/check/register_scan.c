@@ -5,17 +5,14 @@
 
 #include "base/compare.h"
 #include "base/hash_table.h"
+#include "base/sort_order.h"
 
 bool lin_has_registers(const struct lin_model *model)
 {
 	return model == &lin_map || model->step == lin_register.step;
 }
 
-static int by_call(const void *a, const void *b)
-{
-	const struct lin_op *x = a, *y = b;
-	return compare_uint64(&x->call, &y->call);
-}
+DEFINE_ORDER(by_call, struct lin_op, .call)
 
 static int64_t swap_with_nil(int64_t initial, int64_t value)
 {
@@ -129,10 +126,7 @@ static const struct lin_op **op_array(struct arena *a, size_t n)
 	return (const struct lin_op **)arena_zero(a, (n + 1) * sizeof(struct lin_op *));
 }
 
-static int by_return(const void *a, const void *b)
-{
-	return compare_uint64(&(*(const struct lin_op *const *)a)->ret, &(*(const struct lin_op *const *)b)->ret);
-}
+DEFINE_ORDER(by_return, const struct lin_op *, ->ret)
 
 const struct lin_op **lin_in_return_order(struct arena *a, const struct lin_op *op, size_t n)
 {

@@ -1,6 +1,7 @@
 /* txn_explain.c - the text for each anomaly and each kind of dependency. */
 #include "check_txn.h"
 
+#include "base/buf_take.h"
 #include "txn_model.h"
 
 static const char *const meanings[TXN_KINDS] = {
@@ -117,7 +118,6 @@ struct consistency_report txn_explain(struct arena *a, const struct history_file
 		explain_cycle(a, &detail, h, x, &r);
 	else
 		explain_read(a, &detail, h, x, &r);
-	r.detail = arena_copy(a, buf_as_slice(&detail)).s;
-	buf_done(&detail);
+	r.detail = buf_take(a, &detail).s;
 	return r;
 }

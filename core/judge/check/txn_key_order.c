@@ -3,6 +3,7 @@
  * with, or from a later one. */
 #include <stdlib.h>
 
+#include "base/sort_order.h"
 #include "base/sorted_search.h"
 #include "txn_graph.h"
 
@@ -95,13 +96,7 @@ static void note_access(const struct txn *txns, struct txn_version *v, uint32_t 
 		v->last_begun = txn;
 }
 
-static int by_last_begun(const void *a, const void *b)
-{
-	const struct zone *x = a, *y = b;
-	if (x->last_begun != y->last_begun)
-		return x->last_begun < y->last_begun ? -1 : 1;
-	return (x->version > y->version) - (x->version < y->version);
-}
+DEFINE_ORDER(by_last_begun, struct zone, .last_begun, .version)
 
 static size_t first_begun_after(const struct zone *zones, size_t n, uint64_t time)
 {

@@ -9,6 +9,7 @@
 
 #include "base/array.h"
 #include "base/hash_table.h"
+#include "base/sort_order.h"
 
 enum { NEVER_WRITTEN = -1 };
 /* The search is exponential in the concurrency. A brief one has a linear budget beyond these sizes. */
@@ -100,13 +101,7 @@ struct span {
 	size_t id;
 };
 
-static int by_start(const void *a, const void *b)
-{
-	const struct span *x = a, *y = b;
-	if (x->from != y->from)
-		return x->from < y->from ? -1 : 1;
-	return (x->id > y->id) - (x->id < y->id);
-}
+DEFINE_ORDER(by_start, struct span, .from, .id)
 
 /* Sets lane[id] so that spans that overlap are in different lanes. Returns the number of lanes. */
 static size_t assign_lanes(struct arena *a, struct span *spans, size_t n, int64_t *lane)

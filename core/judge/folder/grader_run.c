@@ -1,5 +1,6 @@
 #include "grader_program.h"
 
+#include "base/buf_take.h"
 #include "judge/lab/query.h"
 #include "judge/play/kit.h"
 #include "judge/play/play.h"
@@ -29,8 +30,7 @@ struct grader_clients {
 static const json_t *ask(struct play *p, const char *type, struct buf *message)
 {
 	buf_str(message, "}\n");
-	struct slice line = arena_copy(play_arena(p), buf_as_slice(message));
-	buf_done(message);
+	struct slice line = buf_take(play_arena(p), message);
 	return grader_session_ask(p, type, line);
 }
 

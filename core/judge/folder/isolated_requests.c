@@ -3,6 +3,7 @@
 #include "judge/play/kit.h"
 #include "judge/play/play.h"
 #include "judge/play/situation.h"
+#include "trace/loops.h"
 #include "trace/reachability.h"
 
 struct partition_watch {
@@ -57,8 +58,7 @@ void isolated_requests_state(struct play *p)
 		return; /* an application with one entrance: no client ever asks its other nodes */
 	struct moment *now = arena_zero(&p->arena, sizeof *now);
 	struct partition_watch w = { 0 };
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		moment_apply(now, &p->lanes, e);
 		if (e->kind == EVENT_FAULT)
 			note_fault(p, &w, now);

@@ -1,4 +1,5 @@
 /* topology.c - the neighbours that Maelstrom suggests to broadcast nodes. */
+#include "base/buf_take.h"
 #include "maelstrom.h"
 
 const char *const maelstrom_topologies[] = { "grid", "line", "total", "tree", "tree2", "tree3", "tree4", NULL };
@@ -34,7 +35,5 @@ struct slice topology_request(struct play *p, const char *topology)
 		buf_char(&b, ']');
 	}
 	buf_str(&b, "}}");
-	struct slice body = arena_copy(play_arena(p), buf_as_slice(&b));
-	buf_done(&b);
-	return body;
+	return buf_take(play_arena(p), &b);
 }

@@ -1,5 +1,6 @@
 #include "etcd_service.h"
 
+#include "base/buf_take.h"
 #include "services/etcd_cluster.h"
 #include "services/etcd_model.h"
 #include "trace/field.h"
@@ -103,8 +104,7 @@ static void answer(struct play *p, struct request *r, json_t *response)
 		b.n = 0;
 		print_reply(&b, r, etcd_error(GRPC_RESOURCE_EXHAUSTED, "the response is too long for one message"));
 	}
-	struct slice body = arena_copy(&p->arena, buf_as_slice(&b));
-	buf_done(&b);
+	struct slice body = buf_take(&p->arena, &b);
 	r->path = NULL;
 	if (r->msg_id.n)
 		play_service_reply(p, etcd_lane(p), r->node, body);

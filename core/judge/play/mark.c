@@ -3,6 +3,7 @@
 #include "base/compare.h"
 #include "judge/lab/query.h"
 #include "trace/field.h"
+#include "trace/loops.h"
 #include "trace/proto.h"
 #include "play.h"
 
@@ -56,8 +57,7 @@ static bool was_served_together(const struct play *p, const struct test_mark *ma
 static bool was_sent(const struct play *p, const struct test_mark *mark)
 {
 	lane_set senders = 0;
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		bool is_message = e->kind == EVENT_SEND || e->kind == EVENT_REPLY;
 		if (is_message && event_is(p, e, mark->sent) && (!mark->with || is_set(field_value(e->text, mark->with))))
 			senders |= lane_bit(e->src) & lanes_all_nodes(&p->lanes);

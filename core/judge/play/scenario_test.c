@@ -1,5 +1,6 @@
 #include "scenario_test.h"
 
+#include "base/buf_take.h"
 #include "judge/lab/phase.h"
 #include "judge/lab/registry.h"
 #include "judge/lab/scenario_limits.h"
@@ -135,9 +136,7 @@ static const char *fill_script(struct scenario *s, const struct scenario_test *t
 			buf_char(&b, *script);
 		script += i < ARRAY_LEN(blanks) ? strlen(blanks[i].name) : 1;
 	}
-	const char *filled = arena_printf(&s->arena, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return filled;
+	return buf_take(&s->arena, &b).s;
 }
 
 /* Under faults, clients give up early and send something else. Without faults, every request must be answered. */

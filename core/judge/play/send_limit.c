@@ -7,6 +7,7 @@
 #include "judge/play/diagnosis/diagnosis.h"
 #include "kit.h"
 #include "play.h"
+#include "trace/loops.h"
 
 enum {
 	SENDS_A_SECOND = 5000, RETRIES_A_SECOND = 20, HELD_MS = 250,
@@ -31,8 +32,7 @@ static struct load load_of(const struct play *p)
 	bool paused[NODES_MAX] = { false };
 	FOR_OPS(op, p, NULL)
 		load.requests += op_counts(op);
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		bool to_node = lane_is_node(&p->lanes, e->dst);
 		if (to_node && (e->kind == EVENT_PAUSE || e->kind == EVENT_RESUME || e->kind == EVENT_EXIT))
 			paused[e->dst] = e->kind == EVENT_PAUSE;

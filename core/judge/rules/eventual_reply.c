@@ -1,14 +1,15 @@
 /* eventual_reply.c - see eventual_reply.h. */
 #include "eventual_reply.h"
 
+#include "trace/loops.h"
+
 const struct op *op_with_late_reply(struct play *p, const struct op *op)
 {
 	const struct trace *t = play_trace(p);
 	if (op->status != OP_MAYBE || op->answer.n || !op->call_seq)
 		return op;
 	const char *success = play_text(p, "%s_ok", op->f);
-	for (uint64_t seq = op->call_seq; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, op->call_seq) {
 		if (e->kind != EVENT_REPLY || !trace_answers(t, e, trace_at(t, op->call_seq)) ||
 			!slice_is(trace_type_name(t, e->type), success))
 			continue;
@@ -18,7 +19,7 @@ const struct op *op_with_late_reply(struct play *p, const struct op *op)
 		completed->code = 0;
 		completed->answer = e->text;
 		completed->return_ns = e->t_ns;
-		completed->return_seq = seq;
+		completed->return_seq = e->seq;
 		return completed;
 	}
 	return op;

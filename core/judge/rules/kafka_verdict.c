@@ -1,5 +1,6 @@
 /* kafka_verdict.c - reads a run's history for check_kafka.h, makes the final polls, and words the verdict. */
 #include "base/array.h"
+#include "base/buf_take.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/live_check.h"
 #include "judge/play/diagnosis/suspects.h"
@@ -414,8 +415,7 @@ static bool poll_once(struct play *p, int node, int64_t process, struct list fro
 {
 	struct buf offsets = BUF_EMPTY;
 	kafka_print_last_offsets(&offsets, entries(from));
-	struct slice text = arena_copy(play_arena(p), buf_as_slice(&offsets));
-	buf_done(&offsets);
+	struct slice text = buf_take(play_arena(p), &offsets);
 	struct op *op = play_send(p, node, "{\"type\":\"poll\",\"offsets\":%s}", text.s);
 	op->extra = process;
 	op->final = true;

@@ -8,6 +8,7 @@
  *   +----+ */
 #include "txn_verdict.h"
 
+#include "base/buf_take.h"
 #include "judge/lab/claims.h"
 #include "judge/play/kit.h"
 
@@ -287,8 +288,7 @@ static struct finding_subject subject_of(struct play *p, const struct txn_anomal
 			missed_write(&d, x->other, x->txn) }, 2);
 	else
 		explain_read(&d);
-	const char *seen = play_text(p, "%s", buf_cstr(&d.text));
-	buf_done(&d.text);
+	const char *seen = buf_take(play_arena(p), &d.text).s;
 	struct finding f = { .rule = play_text(p, "%s: no %s", model->name, w->name),
 		.source = c->as_elle ? play_text(p, TXN_SOURCE_ELLE "%s", txn_anomaly_name(play_arena(p), x)) : NULL,
 		.expected = w->expected, .seen = seen, .kind = FINDING_SAFETY, .hint = hint ? hint : w->hint,

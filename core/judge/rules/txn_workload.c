@@ -1,6 +1,7 @@
 /* txn_workload.c - generates transactions as Elle does, and turns the replies into the checker's input. */
 #include "txn_workload.h"
 
+#include "base/buf_take.h"
 #include "base/hash_table.h"
 #include "judge/lab/live_check.h"
 #include "judge/play/kit.h"
@@ -130,8 +131,7 @@ struct op *txn_send(struct play *p, int node, const struct txn_micro *micro, siz
 	struct buf b = BUF_EMPTY;
 	memcpy(r->micro, micro, n * sizeof *micro);
 	write_request(&b, txn_workload_of(p), &r->txn, false);
-	struct slice body = arena_copy(play_arena(p), buf_as_slice(&b));
-	buf_done(&b);
+	struct slice body = buf_take(play_arena(p), &b);
 	struct op *op = play_send(p, node, "%s", body.s);
 	op->data = r;
 	return op;

@@ -1,5 +1,6 @@
 #include "redelivery.h"
 
+#include "trace/loops.h"
 #include "trace/message_fault.h"
 
 static void drop_smallest(struct past_messages *m)
@@ -15,8 +16,7 @@ struct past_messages past_messages(const struct play *p, uint64_t since, lane_se
 {
 	const struct trace *t = play_trace(p);
 	struct past_messages m = { .n = 0 };
-	for (uint64_t seq = since + 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, since + 1) {
 		if (!message_fault_can_name(t, e) || !(from & lane_bit(e->src)) || !(to & lane_bit(e->dst)))
 			continue;
 		if (m.n == PAST_MESSAGES_MAX)

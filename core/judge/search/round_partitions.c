@@ -1,3 +1,4 @@
+#include "base/buf_take.h"
 #include "message_mutator.h"
 
 struct round_partitions {
@@ -71,9 +72,7 @@ static struct slice describe(const struct round_partitions *all, struct round ro
 	add_side(&b, all, side, " (twin A)");
 	buf_str(&b, " | ");
 	add_side(&b, all, ~side, " (twin B)");
-	struct slice text = arena_copy(play_arena(all->play), buf_as_slice(&b));
-	buf_done(&b);
-	return text;
+	return buf_take(play_arena(all->play), &b);
 }
 
 static struct round_partition *find(struct round_partitions *all, uint64_t key)

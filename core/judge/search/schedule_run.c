@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/sort_order.h"
 #include "trace/message_fault.h"
 #include "strategy_parts.h"
 
@@ -216,13 +217,7 @@ const struct strategy schedule_strategy = { .follows_schedule = true, .begin = b
 
 /* --- the report --- */
 
-static int compare_candidates(const void *a, const void *b)
-{
-	const struct candidate *x = a, *y = b;
-	if (x->rank != y->rank)
-		return x->rank < y->rank ? -1 : 1;
-	return (x->order > y->order) - (x->order < y->order);
-}
+DEFINE_ORDER(compare_candidates, struct candidate, .rank, .order)
 
 static const char *first_missed(const struct schedule_run *r, struct play *p)
 {

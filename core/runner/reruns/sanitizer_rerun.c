@@ -5,6 +5,7 @@
 #include "fabric/stack_probe.h"
 #include "runner/jobs.h"
 #include "trace/call_stacks.h"
+#include "trace/loops.h"
 #include "trace/node_steps.h"
 #include "trace/store/store.h"
 #include "verdict/advice.h"
@@ -48,8 +49,7 @@ static json_t *report_at(const struct trace *t, const struct event *first, const
 static json_t *find_reports(const struct trace *t, const char *program)
 {
 	json_t *reports = json_array(), *places = json_object();
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1) {
 		if (!is_log_of(e, e->src) || !sanitizer_report_begins(e->text))
 			continue;
 		const char *space = memchr(e->text.s, ' ', e->text.n);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/buf_take.h"
 #include "base/build_id.h"
 #include "base/json.h"
 
@@ -101,8 +102,7 @@ struct slice store_move_command(struct arena *a, const struct store_move *move, 
 	if (json_is_array(words)) {
 		struct buf text = BUF_EMPTY;
 		json_print(&text, words);
-		command = arena_copy(a, buf_as_slice(&text));
-		buf_done(&text);
+		command = buf_take(a, &text);
 	}
 	json_decref(words);
 	return command;

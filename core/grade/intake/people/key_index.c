@@ -3,19 +3,14 @@
 #include <stdlib.h>
 
 #include "base/array.h"
+#include "base/sort_order.h"
 
 void key_index_add(struct key_index *x, uint64_t key, size_t position)
 {
 	HEAP_APPEND(x->entry, x->n, x->cap, (struct key_entry){ key, position });
 }
 
-static int compare(const void *a, const void *b)
-{
-	const struct key_entry *x = a, *y = b;
-	if (x->key != y->key)
-		return x->key < y->key ? -1 : 1;
-	return (x->position > y->position) - (x->position < y->position);
-}
+DEFINE_ORDER(compare, struct key_entry, .key, .position)
 
 void key_index_sort(struct key_index *x)
 {

@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "base/buf_take.h"
 #include "base/encoding.h"
 #include "base/files.h"
 #include "grade/intake/people/identity.h"
@@ -68,9 +69,7 @@ static const char *folded_copy(struct arena *a, const char *text)
 {
 	struct buf folded = BUF_EMPTY;
 	fold_text(&folded, slice_of(text));
-	text = arena_printf(a, "%s", buf_cstr(&folded));
-	buf_done(&folded);
-	return text;
+	return buf_take(a, &folded).s;
 }
 
 json_t *student_traces(struct semester *t, const struct student *s)
@@ -141,8 +140,7 @@ const char *traces_redact(struct arena *a, const json_t *traces, const char *tex
 		}
 		rest = (struct slice){ rest.s + n, rest.n - n };
 	}
-	text = arena_printf(a, "%s", buf_cstr(&result));
-	buf_done(&result);
+	text = buf_take(a, &result).s;
 	buf_done(&folded);
 	buf_done(&passed);
 	arena_done(&scratch);

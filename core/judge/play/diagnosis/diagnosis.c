@@ -10,6 +10,7 @@
 #include "judge/play/kit.h"
 #include "hint_conditions.h"
 #include "slips.h"
+#include "trace/loops.h"
 
 /* --- messages that were never delivered --- */
 
@@ -89,8 +90,7 @@ void record_unfinished_lines(struct play *p)
 static const struct event *first_dropped(struct play *p, int64_t until_ns, size_t *count)
 {
 	const struct event *first = NULL;
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		if (!is_dropped_message(p, e) || (e->t_ns > until_ns && e->why != BAD_NO_NEWLINE))
 			continue;
 		if (!first || (e->why == BAD_NODE_ZERO && first->why != BAD_NODE_ZERO))
@@ -208,8 +208,7 @@ bool may_need_first_zero(const struct play *p)
 		*p->cluster.manner == MANNER_LOCKSTEP)
 		return false;
 	bool crashed = false, faults = false;
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		if (event_is_report(e->kind) || e->kind == EVENT_ARM) /* written for dlab */
 			return false;
 		if (e->kind == EVENT_BAD && e->why == BAD_NODE_ZERO) /* already diagnosed */

@@ -4,6 +4,7 @@
 #include "fabric/sleep_watch.h"
 #include "judge/play/kit.h"
 #include "trace/field.h"
+#include "trace/loops.h"
 #include "verdict/body_text.h"
 #include "verdict/log_text.h"
 
@@ -41,12 +42,11 @@ const char *slip_sdk_warning(struct slip_search *s)
 {
 	int64_t until_ns = s->p->result->kind == FINDING_SAFETY ? s->t_ns : INT64_MAX;
 	struct slice text;
-	for (uint64_t seq = 1; seq <= trace_count(s->trace); seq++) {
-		const struct event *e = trace_at(s->trace, seq);
+	FOR_TRACE(e, s->trace, 1) {
 		if (e->t_ns > until_ns || !log_report(e, LOG_WARNING, &text) || (play_traitors(s->p) & lane_bit(e->src)))
 			continue;
 		bool is_late = play_time_is_exact(s->p) && e->cause && slip_handler(s, e)->t_ns < e->t_ns;
-		s->found.events[0] = is_late && !log_handler(s->trace, e->cause) ? seq : log_handler(s->trace, e->cause);
+		s->found.events[0] = is_late && !log_handler(s->trace, e->cause) ? e->seq : log_handler(s->trace, e->cause);
 		return play_text(s->p, "%.*s", SLICE_ARG(text));
 	}
 	return NULL;
@@ -239,8 +239,7 @@ const char *slip_misdirected_reply(struct slip_search *s)
 		if (!call || call->kind != EVENT_CALL || trace_reply(s->trace, call))
 			continue;
 		const char *type = play_text(s->p, "%s_ok", slip_type(s, call));
-		for (uint64_t seq = call->seq; seq <= trace_count(s->trace); seq++) {
-			const struct event *e = trace_at(s->trace, seq);
+		FOR_TRACE(e, s->trace, call->seq) {
 			const struct event *input = e->kind == EVENT_SEND && e->src == call->dst ? slip_handler(s, e) : NULL;
 			if (!input || trace_request(s->trace, e) || lane_is_client(&s->p->lanes, e->dst))
 				continue;

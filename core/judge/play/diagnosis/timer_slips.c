@@ -1,6 +1,7 @@
 /* timer_slips.c - the rows of slips.c that are about timers. */
 #include "judge/play/kit.h"
 #include "slips.h"
+#include "trace/loops.h"
 
 enum {
 	SHORT_MS = 5,      /* a longer delay is more likely meant in milliseconds */
@@ -19,8 +20,7 @@ struct effects {
 static struct effects effects_of(const struct slip_search *s, const struct event *input)
 {
 	struct effects did = { 0 };
-	for (uint64_t seq = input->seq + 1; seq <= trace_count(s->trace); seq++) {
-		const struct event *e = trace_at(s->trace, seq);
+	FOR_TRACE(e, s->trace, input->seq + 1) {
 		if (e->t_ns != input->t_ns || e->kind == EVENT_TIMER || e->kind == EVENT_RECV)
 			break;
 		if (e->cause != input->seq)

@@ -1,6 +1,7 @@
 #include "diagnosis.h"
 
 #include "judge/play/kit.h"
+#include "trace/loops.h"
 
 enum { ARRIVALS_MIN = 20 }; /* a few requests may all have come at a bad moment */
 
@@ -26,8 +27,7 @@ static const struct event *first_ignored_request(struct play *p)
 	const struct event *first = NULL;
 	lane_set requesters[NODES_MAX] = { 0 };
 	size_t arrivals = 0;
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		const struct event *sent = e->kind == EVENT_RECV ? trace_message(p->trace, e->msg) : NULL;
 		if (sent && is_between_peers(p, e) && is_own_request(p, sent)) {
 			first = first ? first : sent;

@@ -2,6 +2,7 @@
 
 #include "judge/lab/phase.h"
 #include "judge/play/play.h"
+#include "trace/loops.h"
 
 enum { SYNC_NS = 500000, EVEN_POINTS = 32, DOUBLINGS_MAX = 16 };
 
@@ -32,8 +33,7 @@ bool play_crash_after_write(struct play *p, int node, int nth)
 void play_cancel_write_crashes(struct play *p)
 {
 	struct fault cancel = { .kind = FAULT_WRITECRASH }, f[2];
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
+	FOR_TRACE(e, p->trace, 1) {
 		if (e->arg == FAULT_WRITECRASH && e->kind == EVENT_KILL)
 			cancel.from &= ~lane_bit(e->src);
 		else if (e->arg == FAULT_WRITECRASH && event_faults(&p->lanes, e, f))

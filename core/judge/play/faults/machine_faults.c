@@ -3,6 +3,7 @@
 #include "judge/lab/phase.h"
 #include "judge/play/kit.h"
 #include "judge/play/play.h"
+#include "trace/loops.h"
 
 enum {
 	PURPOSE_CLOCKS = 60, PURPOSE_FLIPS = 61,
@@ -132,8 +133,7 @@ static const struct event *likeliest_damage(const struct play *p, int *count)
 {
 	const struct event *chosen = NULL;
 	uint64_t after = p->result->evidence[0];
-	for (uint64_t s = 1; s <= trace_count(p->trace); s++) {
-		const struct event *e = trace_at(p->trace, s);
+	FOR_TRACE(e, p->trace, 1) {
 		*count += event_is_damage(e);
 		if (event_is_damage(e) && (!chosen || !after || chosen->seq < after))
 			chosen = e;

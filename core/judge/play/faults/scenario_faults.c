@@ -1,5 +1,6 @@
 #include "scenario_faults.h"
 
+#include "base/buf_take.h"
 #include "judge/lab/scenario_limits.h"
 #include "judge/play/play.h"
 #include "scenario/run_command.h"
@@ -84,8 +85,7 @@ static int64_t inject(struct play *p, struct schedule *s, const struct scenario_
 	struct fault f[RUN_FAULTS_MAX];
 	struct err e = { "" };
 	variables_expand(&text, &s->variables, &s->scenario->lanes, a->text);
-	struct slice line = arena_copy(&p->arena, buf_as_slice(&text));
-	buf_done(&text);
+	struct slice line = buf_take(&p->arena, &text);
 	int n = read_faults(p, s, line, f, &e);
 	if (n < 0)
 		play_unknown(p, play_text(p, "line %d of the scenario: %s", a->line, e.text));

@@ -4,6 +4,7 @@
 #include "judge/play/kit.h"
 #include "judge/play/play.h"
 #include "judge/play/warning.h"
+#include "trace/loops.h"
 #include "weather.h"
 
 static bool is_link_repair(const struct play *p, const struct event *e)
@@ -30,8 +31,7 @@ static const struct event *find_repair(const struct play *p, uint64_t until)
 
 static bool has_result_after(const struct play *p, uint64_t seq)
 {
-	for (size_t i = 0; i < history_count(p->history); i++) {
-		const struct op *op = history_at(p->history, i);
+	FOR_HISTORY_OPS(op, p->history) {
 		bool has_result = op->status == OP_OK || (op->status == OP_FAILED && op->code != ERROR_UNAVAILABLE);
 		if (has_result && op->return_seq > seq)
 			return true;

@@ -1,5 +1,6 @@
 #include "live_load.h"
 
+#include "base/buf_take.h"
 #include "trace/field.h"
 #include "live_command.h"
 #include "live_workloads.h"
@@ -83,8 +84,7 @@ static struct op *send_next(struct example_load *load, struct play *p, struct ex
 		json_object_set_new(body, name, next ? next : json_incref(value));
 	}
 	json_print(&text, body);
-	struct slice kept = arena_copy(play_arena(p), buf_as_slice(&text));
-	buf_done(&text);
+	struct slice kept = buf_take(play_arena(p), &text);
 	json_decref(body);
 	struct op *op = live_request(p, CLIENTS_MAX - 1 - (int)(c - load->client), c->node, kept, load->timeout_ms);
 	op_set_origin(op, ORIGIN_LOAD);

@@ -1,5 +1,6 @@
 #include "live_command.h"
 
+#include "base/buf_take.h"
 #include "base/text.h"
 #include "fabric/fault_support.h"
 #include "fabric/server_node.h"
@@ -123,8 +124,7 @@ static void record_send(struct play *p, int node, struct slice body, enum note_t
 	struct buf line = BUF_EMPTY;
 	buf_printf(&line, RUN_COMMAND_MARK "send %s ", node == ALL_NODES ? "all" : play_node_name(p, node));
 	text_add_json(&line, body);
-	struct slice text = arena_copy(&p->arena, buf_as_slice(&line));
-	buf_done(&line);
+	struct slice text = buf_take(&p->arena, &line);
 	play_record(p, &(struct event){ .kind = EVENT_NOTE, .arg = type, .src = LANE_NONE, .dst = LANE_NONE,
 		.text = text });
 }

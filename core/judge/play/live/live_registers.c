@@ -4,6 +4,7 @@
 
 #include "base/compare.h"
 #include "base/hash_table.h"
+#include "base/sort_order.h"
 #include "judge/check/register_scan.h"
 #include "judge/lab/live_check.h"
 #include "process/bounded_call.h"
@@ -74,10 +75,7 @@ struct value_use {
 	uint64_t explains_until; /* its sources so far have ended by then, so an update that begins later replaces it */
 };
 
-static int by_call_order(const void *a, const void *b)
-{
-	return compare_uint64(&(*(const struct lin_op *const *)a)->call, &(*(const struct lin_op *const *)b)->call);
-}
+DEFINE_ORDER(by_call_order, const struct lin_op *, ->call)
 
 static const struct lin_op **in_call_order(struct arena *a, struct lin_history h)
 {
@@ -281,13 +279,7 @@ static struct lin_history judge_key(struct play *p, const struct lin_model *mode
 	return stale.n ? stale : find_crossed_zones(play_arena(p), h, model->start.w[0]);
 }
 
-static int by_key_and_index(const void *a, const void *b)
-{
-	const struct lin_op *x = a, *y = b;
-	if (x->key != y->key)
-		return x->key < y->key ? -1 : 1;
-	return (x->index > y->index) - (x->index < y->index);
-}
+DEFINE_ORDER(by_key_and_index, struct lin_op, .key, .index)
 
 struct lin_history live_registers_find_violation(struct play *p, const struct lin_model *model, struct lin_history all)
 {

@@ -1,5 +1,6 @@
 #include "saved_run.h"
 
+#include "base/buf_take.h"
 #include "judge/lab/calls.h"
 #include "judge/lab/phase.h"
 #include "judge/lab/query.h"
@@ -57,8 +58,7 @@ static const char *config_of(struct scenario *s)
 	struct buf text = BUF_EMPTY;
 	(void)node_settings_parse(config, slice_of(s->set), &(struct err){ "" }); /* the parser has checked them */
 	json_print(&text, config);
-	const char *kept = arena_printf(&s->arena, "%s", buf_cstr(&text));
-	buf_done(&text);
+	const char *kept = buf_take(&s->arena, &text).s;
 	json_decref(config);
 	return kept;
 }
