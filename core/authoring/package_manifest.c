@@ -44,9 +44,9 @@ static int remove_obsolete(struct arena *a, const char *out, const struct file_l
 			const char *line = manifest_line(a, out, name);
 			if (!line || !strstr(previous, line))
 				buf_printf(report,
-					"%s: warning: no assignment has this name. The file was kept, since it may be yours\n", path);
+					"%s: warning: this run did not write the file. It was kept, since it may be yours\n", path);
 			else if (unlink(path) == 0)
-				buf_printf(report, "Removed %s, since the course no longer has this assignment.\n", path);
+				buf_printf(report, "Removed %s, which belongs to an earlier package.\n", path);
 			else
 				return err_errno(e, "cannot remove %s", path);
 		}

@@ -1,5 +1,6 @@
 #include "program_kind.h"
 
+#include <elf.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -83,4 +84,27 @@ enum program_kind program_kind_of(const char *program, const char *cwd)
 	}
 	free(path);
 	return exists ? kind : BINARY_NONE;
+}
+
+struct elf_summary elf_summarize(struct slice file)
+{
+	struct elf_summary summary = { 0, SLICE(""), SLICE("") };
+	Elf64_Ehdr head;
+	Elf64_Shdr section;
+	if (file.n < sizeof head || memcmp(file.s, ELFMAG, SELFMAG) != 0 || file.s[EI_CLASS] != ELFCLASS64)
+		return summary;
+	memcpy(&head, file.s, sizeof head);
+	summary.machine = head.e_machine;
+	size_t fitting = head.e_shoff < file.n ? (file.n - head.e_shoff) / sizeof section : 0;
+	for (size_t i = 0; i < head.e_shnum && i < fitting; i++) {
+		memcpy(&section, file.s + head.e_shoff + i * sizeof section, sizeof section);
+		if (section.sh_type != SHT_STRTAB || section.sh_offset > file.n || section.sh_size > file.n - section.sh_offset)
+			continue;
+		const struct slice names = { file.s + section.sh_offset, section.sh_size };
+		if (i == head.e_shstrndx)
+			summary.sections = names;
+		else if (section.sh_flags & SHF_ALLOC)
+			summary.imports = names;
+	}
+	return summary;
 }

@@ -12,4 +12,13 @@ enum program_kind { BINARY_NONE, BINARY_GO, BINARY_RUST, BINARY_C, BINARY_C_WITH
 enum program_kind program_kind_of(const char *program, const char *cwd);
 enum program_kind program_kind_of_code(struct slice);
 
+/* What a 64-bit ELF file says about itself. All is 0 or empty for another file. The slices point into the file. */
+struct elf_summary {
+	int machine;           /* such as EM_X86_64 */
+	struct slice sections; /* their names, each ended by a NUL */
+	struct slice imports;  /* likewise, the names of its libraries, dynamic symbols and symbol versions */
+};
+
+struct elf_summary elf_summarize(struct slice file);
+
 #endif

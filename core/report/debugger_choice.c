@@ -1,6 +1,5 @@
 #include "debugger_choice.h"
 
-#include <elf.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -46,21 +45,6 @@ static bool is_launcher(char *const *argv, const char *cwd)
 	return fnmatch("@(python*|go|cargo)", path_name(argv[0]), FNM_EXTMATCH) == 0 || launched_word(argv, cwd);
 }
 
-/* The string table with an ELF file's section names; empty if there is none. */
-static struct slice section_names(struct slice file)
-{
-	Elf64_Ehdr head;
-	Elf64_Shdr names;
-	if (file.n < sizeof head || memcmp(file.s, ELFMAG, SELFMAG) != 0 || file.s[EI_CLASS] != ELFCLASS64)
-		return SLICE("");
-	memcpy(&head, file.s, sizeof head);
-	if (head.e_shoff > file.n || (file.n - head.e_shoff) / sizeof names <= head.e_shstrndx)
-		return SLICE("");
-	memcpy(&names, file.s + head.e_shoff + head.e_shstrndx * sizeof names, sizeof names);
-	bool fits = names.sh_offset <= file.n && names.sh_size <= file.n - names.sh_offset;
-	return fits ? (struct slice){ file.s + names.sh_offset, names.sh_size } : SLICE("");
-}
-
 enum debugger debugger_for_executable(char *const *argv, const char *cwd, bool *is_rust)
 {
 	if (strncmp(interpreter_of(argv), "node", strlen("node")) == 0)
@@ -70,7 +54,7 @@ enum debugger debugger_for_executable(char *const *argv, const char *cwd, bool *
 	struct buf file = BUF_EMPTY;
 	enum debugger debugger = DEBUGGER_NONE;
 	if (!is_launcher(argv, cwd) && file_read(argv[0], PROGRAM_BYTES_MAX, &file, &(struct err){ "" }) == 0) {
-		struct slice sections = section_names(buf_as_slice(&file));
+		struct slice sections = elf_summarize(buf_as_slice(&file)).sections;
 		if (slice_find(sections, "debug_info"))
 			debugger = slice_find(sections, ".gopclntab") ? DEBUGGER_DELVE : DEBUGGER_GDB;
 	}

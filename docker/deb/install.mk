@@ -15,9 +15,9 @@ EARLIER_DEMO_NODES = $(wildcard $(patsubst %,tests/%.py,right/raft/paper right/p
 SOLUTIONS ?= yes
 $(if $(filter yes no,$(SOLUTIONS)),,$(error SOLUTIONS must be yes or no))
 REFERENCES = $(if $(filter yes,$(SOLUTIONS)),solutions $(EARLIER_DEMO_NODES))
-# Without them, the demos play from recordings. source.tar.gz has no demos to record.
+# Without them, the demos play from recordings.
 DEMOS = $(wildcard stages/*/*/*.scenario)
-RECORDINGS = $(if $(and $(filter no,$(SOLUTIONS)),$(wildcard solutions)),$(addprefix $(BUILD)/recordings/,$(notdir $(DEMOS:.scenario=.db))))
+RECORDINGS = $(if $(filter no,$(SOLUTIONS)),$(addprefix $(BUILD)/recordings/,$(notdir $(DEMOS:.scenario=.db))))
 $(BUILD)/recordings/%.db: $(BUILD)/dlab $(DEMOS) $(wildcard solutions/demos/*.py solutions/*/python/*.py core/sdk/python/*.py)
 	@mkdir -p $(@D)
 	$(call say,RECORD,$@)work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && cd "$$work" && \
@@ -34,10 +34,8 @@ install: $(BUILD)/dlab $(RECORDINGS) ## install dlab in DESTDIR/PREFIX (default:
 	cp -R core/sdk $(SHARE_DIR)/core/sdk
 	rm -rf $(SHARE_DIR)/solutions $(SHARE_DIR)/tests $(SHARE_DIR)/docker $(SHARE_DIR)/recordings
 	$(if $(RECORDINGS),install -D -m 644 -t $(SHARE_DIR)/recordings $(RECORDINGS))
-	cp -R --parents docker/grade docker/compose.yaml docker/by-hand.py $(wildcard LICENSE) $(REFERENCES) $(SHARE_DIR)
-	@# For `dlab grade --package gradescope`, whose image may have to build dlab.
-	tar --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 --exclude=__pycache__ \
-		-czf $(SHARE_DIR)/source.tar.gz Makefile core labs tui docker
+	cp -R --parents docker/grade docker/install-toolchain docker/compose.yaml docker/by-hand.py LICENSE \
+		$(REFERENCES) $(SHARE_DIR)
 	find $(SHARE_DIR) -name __pycache__ -prune -exec rm -rf {} +
 	chmod -R u+w,a+rX $(SHARE_DIR)
 	$(BUILD)/dlab man > $(MAN_DIR)/dlab.1

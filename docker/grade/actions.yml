@@ -8,6 +8,7 @@ permissions:
 env:
   LABS: raft
   PACKAGE: https://example.org/dlab.deb
+  LANGUAGES: python c go javascript java rust
   SEEDS: 3
   RUBRIC: '{}'
 jobs:
@@ -15,11 +16,15 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
       - name: Install dlab
         run: |
           curl -fsSLo /tmp/dlab.deb "$PACKAGE"
           sudo apt-get update
           sudo apt-get install -y /tmp/dlab.deb libarchive13
+          script=/usr/share/dlab/docker/grade/install-languages
+          [ ! -f $script ] || sudo env "PATH=$PATH" "HOME=$HOME" "SUBMISSION=$PWD" sh $script $LANGUAGES
       # As root, because the runner restricts user namespaces. --rubric overrides any grade.json in the repository.
       # sudo resets PATH and HOME, through which Cargo is found. A rerun keeps its ID, and so its seeds.
       - name: Grade

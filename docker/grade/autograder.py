@@ -11,13 +11,11 @@ import tempfile
 from pathlib import Path
 
 PACKAGE = ""  # the URL of dlab-course.tar.gz
+LANGUAGES = "python c go javascript java rust"
 SEEDS = "3"
 RUBRIC = "{}"
 ASSIGNMENT = os.environ["ASSIGNMENT"]  # its name in course.txt, by default the slug
 STORM_TIME = "480"
-LIBRARIES = "libsqlite3-0 libjansson4 libmd4c0 libcurl4 libncursesw6 libarchive13 tzdata".split()
-BUILD_TOOLS = """gcc make pkg-config libsqlite3-dev libjansson-dev libmd4c-dev libcurl4-openssl-dev libncurses-dev
-    libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev libqrencode-dev""".split()
 # sudo drops these. dlab needs them to find compilers, and copies the others into result.json.
 VARIABLES = """PATH HOME RUSTUP_HOME CARGO_HOME JAVA_HOME CLASSROOM ASSIGNMENT ASSIGNMENT_TYPE OWNER SUBMISSION_TAG
     COMMIT_URL RELEASE_URL REVIEW_URL""".split()
@@ -32,28 +30,12 @@ def run_as_root(*command: object) -> None:
     run(*(["sudo"] if shutil.which("sudo") else []), "env", *variables, *command)
 
 
-def starts(program: Path) -> bool:
-    try:
-        run(program, "--version")
-    except (OSError, subprocess.CalledProcessError):
-        return False
-    return True
-
-
 def install(folder: Path) -> Path:
-    """Unpacks the students' package, and builds dlab if the instructor's program does not run here."""
-    run_as_root("apt-get", "update")
-    run_as_root("apt-get", "install", "-y", *LIBRARIES)
+    """Unpacks the students' package, and installs what dlab and this submission need."""
     run("curl", "-fsSLo", folder / "package.tar.gz", PACKAGE)
     run("tar", "-xzf", folder / "package.tar.gz", "-C", folder)
     top = folder / "dlab-course"
-    source = top / "share/dlab"
-    if not starts(top / "bin/dlab"):
-        run_as_root("apt-get", "install", "-y", *BUILD_TOOLS)
-        if (source / "source.tar.gz").exists():
-            run("tar", "-xzf", source / "source.tar.gz", "-C", source)
-        run("make", "-j4", "-C", source)
-        shutil.copy(source / "build/dlab", top / "bin/dlab")
+    run_as_root(f"SUBMISSION={Path.cwd()}", "sh", top / "share/dlab/docker/grade/install-languages", *LANGUAGES.split())
     return top
 
 

@@ -8,6 +8,7 @@ permissions:
 env:
   LABS: raft
   PACKAGE: ${{ vars.DLAB_PACKAGE }}
+  LANGUAGES: python c go javascript java rust
   SEEDS: 3
   RUBRIC: '{}'
 jobs:
@@ -15,21 +16,13 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
-      - name: Install libraries
-        run: |
-          sudo apt-get update
-          sudo apt-get install -y libsqlite3-0 libjansson4 libmd4c0 libcurl4 libncursesw6 libarchive13 tzdata
+      - uses: mamba-org/setup-micromamba@v3
+        with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
       - name: Install dlab
         run: |
           curl -fsSL "${PACKAGE:?set the repository variable DLAB_PACKAGE}" | tar -xzf - -C "$RUNNER_TEMP"
-          cd "$RUNNER_TEMP/dlab-course/share/dlab"
-          if ! ../../bin/dlab --version; then
-            sudo apt-get install -y libsqlite3-dev libjansson-dev libmd4c-dev libcurl4-openssl-dev libncurses-dev \
-              libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev libqrencode-dev
-            [ ! -f source.tar.gz ] || tar -xzf source.tar.gz
-            make -j4
-            cp build/dlab ../../bin/dlab
-          fi
+          sudo env "PATH=$PATH" "HOME=$HOME" "SUBMISSION=$PWD" \
+            sh "$RUNNER_TEMP/dlab-course/share/dlab/docker/grade/install-languages" $LANGUAGES
       # As root, because the runner restricts user namespaces.
       # sudo resets PATH and HOME, through which Cargo is found. A rerun keeps its ID, and so its seeds.
       - name: Grade

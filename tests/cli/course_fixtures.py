@@ -1,11 +1,17 @@
 """A small course, Gradescope's export, and nodes that pass or fail the course's scenarios."""
 import functools
+import platform
 import subprocess
 import tempfile
+import unittest
 from pathlib import Path
 
 from class_fixtures import NODE, GradingTest, starter
 from harness import DLAB
+
+# A dlab that is built on Debian 12, with glibc 2.36, uses nothing that Gradescope's 2.35 lacks.
+needs_portable_dlab = unittest.skipUnless(platform.machine() == "x86_64" and platform.libc_ver()[1] <= "2.36",
+                                          "a dlab that is built on this system does not run on Gradescope")
 
 RESTART = "scenario: 1\nlab: echo\nnodes: 1\npoints: 10\nrate: 10\nkill n1\ngo 100\nstart n1\n"
 SECRET = "# SECRET-TEXT\n" + RESTART.replace("go 100", "go 137")

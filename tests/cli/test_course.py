@@ -9,6 +9,7 @@ import textwrap
 import unittest
 from pathlib import Path
 
+from course_fixtures import needs_portable_dlab
 from harness import DLAB, ROOT, SOAK, Case, main
 
 COURSE = """course: 1  # SECRET comment
@@ -179,6 +180,7 @@ class Instructor(CourseTest):
         self.assertNotIn("still the example", text)
 
     @slow
+    @needs_portable_dlab
     def test_a_package_removes_only_its_own_obsolete_files(self):
         home, out = self.folder / "home", self.folder / "packages"
         (home / "recordings").mkdir(parents=True)  # so that no demo is recorded
@@ -193,7 +195,7 @@ class Instructor(CourseTest):
             (out / name).write_text("mine")
         self.write({"course.txt": "course: 1\nassignment: echo\n", "grade.json": '{"safety_cap": 50}'})
         text = self.says("course package course")
-        self.assertIn("show points without the rubric", text)
+        self.assertIn("Using the rubric", text)
         self.assertEqual({p.name for p in out.glob("*/*")},
                          {"dlab-course.tar.gz", "echo.yml", "echo.zip", "edited.yml", "mine.yml", "notes.txt",
                           "autograder.py"})

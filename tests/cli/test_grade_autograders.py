@@ -41,7 +41,8 @@ class AutograderTest(CourseGradingTest):
 
 class Gradescope(AutograderTest):
     def package(self, out):
-        self.grade("--package", "gradescope", "--out", out)
+        self.put({"a.deb": ""})
+        self.grade("--package", "gradescope", "a.deb", "--languages", "python", "--out", out)
         with zipfile.ZipFile(self.folder / out / "autograder.zip") as files:
             files.extract("run_autograder", self.folder / "autograder")
         self.put({"autograder/source/course/course.txt": "course: 1\nassignment: echo\nparts: one unicode\n"})

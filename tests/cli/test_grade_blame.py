@@ -105,10 +105,7 @@ class Blame(GradingTest):
                      "nested": ({**requiring('"./a"'), **nested}, "MODULE_NOT_FOUND")})
 
     def test_messages_of_go_java_and_rust(self):
-        own = "1.19"  # the oldest that a starter names
-        note = "# dlab/echo\necho/main.go:28:11: undefined: {}\nnote: module requires Go {}\n".format
-        mistakes = [("go", note("foo", own)),
-                    ("go", "echo/main.go:2:8: package dlabb is not in GOROOT (/usr/lib/go/src/dlabb)"),
+        mistakes = [("go", "echo/main.go:2:8: package dlabb is not in GOROOT (/usr/lib/go/src/dlabb)"),
                     ("go", "echo/main.go:2:8: package dlab/sdk is not in std (/usr/lib/go/src/dlab/sdk)"),
                     ("go", "echo/main.go:2:8: no required module provides package example.org/dlab; to add it:"),
                     ("java", "echo/Main.java:1: error: package dlab does not exist"),
@@ -118,9 +115,7 @@ class Blame(GradingTest):
                     ("rust", "error[E0432]: unresolved import `dlabb`"),
                     ("rust", "error[E0432]: unresolved import `dlab::Nod`"),
                     ("rust", "error[E0433]: failed to resolve: use of undeclared crate or module `io`")]
-        missing = [("go", note("min", "1.21"), "1.21"), ("go", note("atomic.Int64", own), own),
-                   ("go", "flag provided but not defined: -buildvcs", "buildvcs"),
-                   ("go", "echo/main.go:2:8: package slices is not in GOROOT (/usr/lib/go/src/slices)", "slices"),
+        missing = [("go", "echo/main.go:2:8: package slices is not in GOROOT (/usr/lib/go/src/slices)", "slices"),
                    ("java", "echo/Main.java:1: error: package com.google.gson does not exist\n" +
                     "echo/Main.java:9: error: cannot find symbol\n" * 99, "com.google.gson"),
                    ("java", "Main.java:1: error: package mjson does not exist\nimport mjson.Json;", "mjson"),

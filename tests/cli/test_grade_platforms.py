@@ -190,9 +190,10 @@ class Services(GradingTest):
     def test_gradescope_autograder(self):
         self.put({"late.json": late("a@example.org"), "autograder/submission/report.pdf": "",
                   "autograder/submission_metadata.json": '{"users": [{"email": "a@example.org", "sid": null}]}'})
-        self.grade("--package", "gradescope", "--rubric", "late.json", "--out", ".")
+        self.put({"a.deb": ""})
+        self.grade("--package", "gradescope", "a.deb", "--languages", "python", "--rubric", "late.json", "--out", ".")
         with zipfile.ZipFile(self.folder / "autograder.zip") as files:
-            self.assertLessEqual({"setup.sh", "dlab/Makefile", "dlab/labs/echo/echo.c"}, set(files.namelist()))
+            self.assertLessEqual({"setup.sh", "dlab_package.deb"}, set(files.namelist()))
             files.extract("run_autograder", self.folder / "autograder")
             files.extract("grade.json", self.folder / "autograder/source")
         self.put_program("dlab", "exit 3")

@@ -11,7 +11,7 @@ import tarfile
 import zipfile
 
 from class_fixtures import write
-from course_fixtures import OWN_LAB, SECRET, WITH_SCENARIOS, course, own_lab
+from course_fixtures import OWN_LAB, SECRET, WITH_SCENARIOS, course, needs_portable_dlab, own_lab
 from harness import BUILD, DLAB, ROOT, Case, main, run
 
 
@@ -62,7 +62,7 @@ def check_packages(case, folder):
         found, inside = leaks(path, folder / "course", secrets)
         case.assertEqual(found, [], path.name)
         files.update(inside)
-    case.assertTrue(any(name.endswith("source.tar.gz!/labs/echo/echo.c") for name in files))
+    case.assertTrue(any(name.endswith("agent-image.tar/dlab-agent") for name in files))  # it looks into archives
     copy = b"".join(data for name, data in files.items() if "/share/dlab/course/" in name)
     case.assertIn(b"restart.scenario", copy)
     case.assertNotIn(b"crash.scenario", copy)
@@ -71,12 +71,14 @@ def check_packages(case, folder):
     case.assertEqual(found, [secret[:60] for secret in secrets])
 
 
+@needs_portable_dlab
 class StudentPackage(Case):
     def test_nothing_leaks(self):
         run("make", "-s", "install", f"BUILD={os.path.relpath(BUILD, ROOT)}", "-o", os.path.relpath(DLAB, ROOT),
             f"DESTDIR={self.folder}", "PREFIX=/usr", cwd=ROOT)
         write(self.folder / "course", course_with_secrets())
-        run("usr/bin/dlab", "course", "package", "course", "--url", "https://example.org/a.tar.gz", cwd=self.folder)
+        run("usr/bin/dlab", "course", "package", "course", "--url", "https://example.org/a.tar.gz",
+            "--languages", "python", cwd=self.folder)
         check_packages(self, self.folder)
         self.check_demos()
 

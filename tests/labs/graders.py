@@ -21,7 +21,7 @@ STORMS, LIMIT_S = 3, 3600
 WITHOUT_SANDBOX = ("setpriv", "--bounding-set=-setfcap")  # root needs this capability to create a sandbox
 ALLOW_SANDBOX = [f"--security-opt={kind}=unconfined" for kind in ("seccomp", "apparmor", "systempaths")]
 SYSTEM = ("usr", "etc/alternatives", "etc/ld.so.cache", "etc/java-*")
-RUNNER_TOOLS = {"sudo": 'exec "$@"', "apt-get": "", "curl": 'cp "${3#file://}" "$2"'}
+RUNNER_TOOLS = {"sudo": 'exec "$@"', "curl": 'cp "${3#file://}" "$2"'}
 
 
 class Grade(NamedTuple):
@@ -64,13 +64,14 @@ class Packages:
         return top / name
 
     def make(self, top):
-        """From a data folder without dlab's source and the demos' recordings, which take long and grade nothing."""
+        """From a data folder without the demos' recordings, which take long and grade nothing."""
         for name in "stages", "solutions", "core/sdk", "docker/grade":
             shutil.copytree(ROOT / name, top / "home" / name, ignore=shutil.ignore_patterns("figures", "*.svg", "*.db"))
         (top / "home/recordings").mkdir()
+        (top / "home/docker/grade/install-languages").write_text("")
         (top / ".autograder-secret").write_text("0" * 32)  # the seeds follow from it
         write_course(top / "course", self.submissions)
-        dlab("course package course --seeds 1 --out . --url file:///opt/dlab-course.tar.gz", cwd=top,
+        dlab("course package course --seeds 1 --languages python --out . --url file:///opt/dlab-course.tar.gz", cwd=top,
              env={"DLAB_HOME": str(top / "home")})
         run("tar", "-xzf", "dlab-course.tar.gz", cwd=top / "students")
         (top / "students/tools").mkdir()

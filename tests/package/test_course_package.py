@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """`dlab course package` from an installed dlab, as an ordinary user without a compiler: what students get, and the
-autograders' scripts on mock layouts. Gradescope's setup.sh and the workflow's apt-get are not run."""
+autograders' scripts on mock layouts. test_gradescope.py runs the installation for real."""
 import json
 import os
 import re
@@ -16,12 +16,12 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 from class_fixtures import write  # noqa: E402
-from course_fixtures import FORGETFUL, OWN_LAB, RESTART, course, own_lab, shop_work, work
+from course_fixtures import FORGETFUL, OWN_LAB, RESTART, course, needs_portable_dlab, own_lab, shop_work, work
 from harness import DLAB, ROOT, main  # noqa: E402
 from test_student_package import check_packages, course_with_secrets
 
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
-TOOLS = "sh chmod mkdir rm cp dirname timeout env sed tar gzip true prlimit setpriv".split()
+TOOLS = "sh chmod mkdir rm cp dirname realpath find grep timeout env sed tar gzip true prlimit setpriv".split()
 
 
 def last_step(workflow):
@@ -30,6 +30,7 @@ def last_step(workflow):
     return script, {key: value.strip("'") for key, value in re.findall(r"^  ([A-Z]+): (.*)", workflow, re.M)}
 
 
+@needs_portable_dlab
 class Packages(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

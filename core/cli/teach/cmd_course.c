@@ -191,7 +191,7 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_course, "expected an action and at most one folder, as in `dlab course check ds-course`");
 	if (strcmp(action, "package") == 0)
 		return cmd_course_package(&cmd_course, folder ? folder : ".", &o);
-	if (o.out || o.url || o.rubric || o.seeds)
+	if (o.out || o.url || o.rubric || o.seeds || o.archive || o.languages)
 		return cmd_usage(&cmd_course, "only `dlab course package` takes options");
 	if (strcmp(action, "init") == 0)
 		return init(folder);

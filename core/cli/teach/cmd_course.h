@@ -19,7 +19,7 @@ int course_review_warnings(struct buf *, struct course *);
 /* --- cmd_course_package.c: `dlab course package`: the students' package and the autograders of a course --- */
 /* The options of `dlab course package`. Strings are borrowed, and NULL if the option was not given. */
 struct course_package_options {
-	const char *out, *url, *rubric, *seeds;
+	const char *out, *url, *rubric, *seeds, *archive, *languages;
 };
 
 /* cmd_parse stores them in the struct above. */

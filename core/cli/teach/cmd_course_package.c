@@ -23,6 +23,10 @@ const struct cmd_option course_package_options[] = {
 	  .help = "package: the rubric (default: the course's grade.json, if it exists)" },
 	{ .name = "seeds", .value = "N", OPTION_TEXT(struct course_package_options, seeds),
 	  .help = "package: the autograders' runs per directed test (default 3)" },
+	{ .name = "languages", .value = "LANG,...", OPTION_TEXT(struct course_package_options, languages),
+	  .help = "package: the languages that the autograders install (default: all six)" },
+	{ .name = "archive", .value = "FILE", .choices = "@files", OPTION_TEXT(struct course_package_options, archive),
+	  .help = "package: take the program from this archive of dlab, instead of using this one" },
 	{ 0 },
 };
 
@@ -31,7 +35,8 @@ struct packaging {
 	json_t *rubric;        /* owned */
 	const char *url, *seeds;
 	const char *out, *scratch;
-	struct package_secret secret;
+	struct package_program program;
+	const char *secret;
 	struct file_list written; /* relative to `out` */
 	struct buf obsolete;      /* owned; the report on files of earlier packages */
 };
@@ -42,33 +47,38 @@ static const char *below(const struct packaging *p, const char *folder, const ch
 }
 
 /* Everything is first written to the scratch folder, so a failure leaves the previous packages as they were. */
-static int write_for_students(const struct packaging *p, struct err *e)
+static int write_for_students(struct packaging *p, struct err *e)
 {
 	const char *copy = below(p, p->scratch, "course"), *recordings = below(p, p->scratch, "recordings");
 	if (course_copy_write(p->course, COURSE_FOR_STUDENTS, copy, e) != 0 ||
 	    own_labs_package(p->course, copy, p->scratch, e) != 0 ||
 		lab_search_restrict((const char *[]){ NULL }, e) != 0 ||
-	    demo_recordings_make(p->course, recordings, p->scratch, e) != 0)
+	    demo_recordings_make(p->course, p->program.home, recordings, p->scratch, e) != 0)
 		return -1;
-	return student_package_write(copy, recordings, below(p, p->scratch, "students/" STUDENT_PACKAGE ".tar.gz"), e);
+	return package_write_students(&p->program, copy, recordings,
+		below(p, p->scratch, "students/" STUDENT_PACKAGE ".tar.gz"), e);
 }
 
-static int write_autograders(const struct packaging *p, struct err *e)
+static int write_autograders(struct packaging *p, struct err *e)
 {
 	struct arena *arena = &p->course->arena;
 	const char *copy = below(p, p->scratch, "graders");
 	int rc = course_copy_write(p->course, COURSE_FOR_GRADERS, copy, e);
 	for (size_t i = 0; i < p->course->n && rc == 0; i++) {
 		const char *name = p->course->assignments[i].name;
-		struct package_settings s = { .labs = name, .rubric = p->rubric, .seeds = p->seeds, .course = copy,
-			.secret = p->secret.hex };
-		rc = package_write_gradescope(&s, arena_printf(arena, "%s/gradescope/%s.zip", p->scratch, name), e);
+		struct package_settings s = { .program = &p->program, .labs = name, .rubric = p->rubric, .seeds = p->seeds,
+			.course = copy, .secret = p->secret };
+		if (!p->program.gradescope_obstacle)
+			rc = package_write_gradescope(&s, arena_printf(arena, "%s/gradescope/%s.zip", p->scratch, name), e);
 		s.dlab = p->url;
-		if (rc == 0)
+		if (rc == 0 && !p->program.github_obstacle)
 			rc = package_write_actions(&s, arena_printf(arena, "%s/students/%s.yml", p->scratch, name), e);
 	}
-	const struct package_settings all = { .dlab = p->url, .rubric = p->rubric, .seeds = p->seeds };
-	return rc == 0 ? package_write_classroom50(&all, below(p, p->scratch, "students/autograder.py"), e) : -1;
+	if (rc != 0 || p->program.github_obstacle)
+		return rc;
+	const struct package_settings all = { .program = &p->program, .dlab = p->url, .rubric = p->rubric,
+		.seeds = p->seeds };
+	return package_write_classroom50(&all, below(p, p->scratch, "students/autograder.py"), e);
 }
 
 static int move_files(struct packaging *p, const char *name, struct err *e)
@@ -88,7 +98,7 @@ static int move_files(struct packaging *p, const char *name, struct err *e)
 static int write_packages(struct packaging *p, struct err *e)
 {
 	setenv(NO_COURSE_VARIABLE, "1", 1); /* for the demos, as the output folder may be in a workspace */
-	if (folder_make(p->out, e) != 0 || package_secret_get(p->out, &p->secret, e) != 0)
+	if (folder_make(p->out, e) != 0 || !(p->secret = package_secret_get(&p->course->arena, p->out, e)))
 		return -1;
 	char *made = mkdtemp(path_join(&p->course->arena, p->out, ".package-XXXXXX"));
 	char *scratch = made ? realpath(made, NULL) : NULL;
@@ -97,25 +107,44 @@ static int write_packages(struct packaging *p, struct err *e)
 	p->scratch = scratch;
 	bool done = folder_make(below(p, scratch, "students"), e) == 0 &&
 		folder_make(below(p, scratch, "gradescope"), e) == 0 && write_autograders(p, e) == 0 &&
-		write_for_students(p, e) == 0 && package_secret_keep(p->out, &p->secret, e) == 0 &&
+		write_for_students(p, e) == 0 && package_secret_keep(&p->course->arena, p->out, p->secret, e) == 0 &&
 		move_files(p, "students", e) == 0 && move_files(p, "gradescope", e) == 0;
 	tree_remove(scratch, &(struct err){ "" });
 	free(scratch);
 	return done ? package_manifest_update(&p->course->arena, p->out, &p->written, &p->obsolete, e) : -1;
 }
 
+static void print_files(const struct packaging *p, const char *folder, const char *extension)
+{
+	for (size_t i = 0; i < p->course->n; i++)
+		printf("  %s/%s/%s%s\n", p->out, folder, p->course->assignments[i].name, extension);
+}
+
+/* Gradescope has the older system, so a program that runs there also runs on GitHub. */
 static void print_result(const struct packaging *p)
 {
+	const struct package_program *program = &p->program;
 	printf("For students:\n  %s/students/" STUDENT_PACKAGE ".tar.gz\n", p->out);
-	for (size_t i = 0; i < p->course->n; i++)
-		printf("  %s/students/%s.yml\n", p->out, p->course->assignments[i].name);
-	printf("For Classroom 50%s:\n  %s/students/autograder.py\n", p->url ? "" : ", which needs --url", p->out);
-	printf("For Gradescope only, as they contain the hidden tests and extensions:\n");
-	for (size_t i = 0; i < p->course->n; i++)
-		printf("  %s/gradescope/%s.zip\n", p->out, p->course->assignments[i].name);
-	if (!p->url)
+	if (program->github_obstacle) {
+		printf("There are no autograders for GitHub and Classroom 50, because this dlab %s.\n",
+			program->github_obstacle);
+	} else {
+		print_files(p, "students", ".yml");
+		printf("For Classroom 50%s:\n  %s/students/autograder.py\n", p->url ? "" : ", which needs --url", p->out);
+	}
+	if (program->gradescope_obstacle) {
+		printf("There are no autograders for Gradescope, because this dlab %s.\n"
+			"To get all autograders, use --archive to pass " PACKAGE_ARCHIVE_ADVICE ".\n",
+			program->gradescope_obstacle);
+	} else {
+		printf("For Gradescope only, as they contain the hidden tests and extensions:\n");
+		print_files(p, "gradescope", ".zip");
+	}
+	if (!p->url && !program->github_obstacle)
 		printf("The GitHub workflows take the package's URL from the repository variable DLAB_PACKAGE, "
 			"or from --url.\n");
+	if (program->lacks_installer && !program->github_obstacle)
+		printf(PACKAGE_INSTALLER_WARNING);
 }
 
 static int try_own_lab(const struct course *c, const struct assignment *a, struct err *e)
@@ -159,7 +188,9 @@ int cmd_course_package(const struct command *command, const char *folder, const 
 		.out = o->out ? o->out : "packages" };
 	if (!p.course)
 		return cmd_usage(command, "%s", e.text);
-	int status = check_course(&p, o->rubric, &e) == 0 ? EXIT_PASSED : cmd_usage(command, "%s", e.text);
+	bool is_valid = package_program_open(&p.program, o->archive, o->languages, p.out, &e) == 0 &&
+		check_course(&p, o->rubric, &e) == 0;
+	int status = is_valid ? EXIT_PASSED : cmd_usage(command, "%s", e.text);
 	if (status == EXIT_PASSED) {
 		p.seeds = arena_printf(&p.course->arena, "%lld", (long long)seeds);
 		missing_tests_of_course_package(p.course);
@@ -171,6 +202,7 @@ int cmd_course_package(const struct command *command, const char *folder, const 
 		print_result(&p);
 	fputs(buf_cstr(&p.obsolete), stdout);
 	buf_done(&p.obsolete);
+	package_program_close(&p.program);
 	json_decref(p.rubric);
 	course_free(p.course);
 	return status;

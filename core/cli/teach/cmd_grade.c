@@ -19,12 +19,39 @@ static const char *trimmed(struct arena *a, const char *text)
 	return arena_copy(a, rest).s;
 }
 
+static int write_zip(struct package_settings settings, const char *out, const char *to, struct err *e)
+{
+	struct arena *a = &settings.program->arena;
+	if (!settings.dlab && settings.program->gradescope_obstacle)
+		return err_set(e, "this dlab would not run on Gradescope, because it %s. As the argument, pass "
+			PACKAGE_ARCHIVE_ADVICE, settings.program->gradescope_obstacle);
+	if (folder_make(out, e) != 0 || !(settings.secret = package_secret_get(a, out, e)) ||
+	    package_write_gradescope(&settings, to, e) != 0)
+		return -1;
+	if (settings.program->lacks_installer)
+		fputs(PACKAGE_INSTALLER_WARNING, stderr);
+	return package_secret_keep(a, out, settings.secret, e);
+}
+
+static int write_package(struct grade_session *s, const struct package_settings *settings)
+{
+	struct err e = { "" };
+	bool is_zip = s->o.package == PACKAGE_GRADESCOPE;
+	const char *path = path_join(&s->class.arena, s->o.out, is_zip ? "autograder.zip" : "dlab.yml");
+	if (is_zip ? write_zip(*settings, s->o.out, path, &e) != 0 :
+	    folder_make(s->o.out, &e) != 0 || package_write_actions(settings, path, &e) != 0)
+		return cmd_world(&e);
+	missing_tests_of_package(s->o.labs);
+	printf("%s\n", path);
+	return EXIT_PASSED;
+}
+
 static int package(struct grade_session *s)
 {
 	struct err e = { "" };
-	if (s->words.n > 1 || (s->words.n == 0 && s->o.package == package_find("actions")))
-		return cmd_usage(&cmd_grade, "--package takes one argument, the .deb that `make deb` builds: its URL for actions, "
-			"or optionally its file for gradescope");
+	if (s->words.n > 1 || (s->words.n == 0 && s->o.package == PACKAGE_ACTIONS))
+		return cmd_usage(&cmd_grade, "--package takes one argument: for actions, the URL of the .deb that `make deb` "
+			"builds; for gradescope, optionally that file or dlab's archive");
 	if (grade_read_rubric(s, &e) != 0)
 		return cmd_usage(&cmd_grade, "%s", e.text);
 	if (s->o.storms) { /* a package has no option for it */
@@ -32,7 +59,7 @@ static int package(struct grade_session *s)
 		json_object_set_new(s->rubric, "storms", json_integer(s->o.storms));
 	}
 	const char *deb = s->words.n ? s->words.word[0] : NULL;
-	if (deb && s->o.package == package_find("actions")) {
+	if (deb && s->o.package == PACKAGE_ACTIONS) {
 		deb = trimmed(&s->class.arena, deb);
 		if (!*deb || strpbrk(deb, "\t\r\n"))
 			return cmd_usage(&cmd_grade, "--package actions needs the URL of the .deb on one line");
@@ -41,16 +68,15 @@ static int package(struct grade_session *s)
 	const struct scenario *scenarios[SCENARIO_TESTS_MAX + 1] = { 0 };
 	for (size_t i = 0; i < s->o.scenarios.n; i++)
 		scenarios[i] = s->o.scenarios.entry[i].scenario;
-	const struct package_settings settings = { .labs = labs, .dlab = deb, .scenarios = scenarios,
-		.rubric = s->rubric, .seeds = arena_printf(&s->class.arena, "%lld", (long long)s->o.seeds) };
-	char *path = package_write(s->o.package, &settings, s->o.out, &e);
-	int status = path ? EXIT_PASSED : cmd_world(&e);
-	if (path) {
-		missing_tests_of_package(s->o.labs);
-		printf("%s\n", path);
-	}
+	bool is_archive = deb && s->o.package == PACKAGE_GRADESCOPE && path_is_archive(deb);
+	struct package_program program;
+	const struct package_settings settings = { .program = &program, .labs = labs, .dlab = is_archive ? NULL : deb,
+		.scenarios = scenarios, .rubric = s->rubric,
+		.seeds = arena_printf(&s->class.arena, "%lld", (long long)s->o.seeds) };
+	int status = package_program_open(&program, is_archive ? deb : NULL, s->o.languages, s->o.out, &e) == 0 ?
+		write_package(s, &settings) : cmd_usage(&cmd_grade, "%s", e.text);
+	package_program_close(&program);
 	free(labs);
-	free(path);
 	return status;
 }
 
@@ -60,9 +86,9 @@ static void recall_course_and_labs(struct grade_session *s)
 {
 	struct grade_options *o = &s->o;
 	struct arena *a = &s->class.arena;
-	s->kept = o->package >= 0 ? json_object() :
+	s->kept = o->package ? json_object() :
 		grade_recall_options(o->out, o->merge ? &(struct cmd_words){ 0 } : &s->words);
-	o->recompute = !s->words.n && !o->merge && o->package < 0 && file_exists(path_join(a, o->out, "grades.db"));
+	o->recompute = !s->words.n && !o->merge && !o->package && file_exists(path_join(a, o->out, "grades.db"));
 	o->total = (o->merge || o->recompute) && strchr(buf_cstr(&o->lab_names), ',') != strrchr(buf_cstr(&o->lab_names), ',');
 	o->dry_run |= o->history || o->list_runs || (o->amendment.remove && !o->yes);
 	if (o->recompute && !o->lab_names.n && !o->push) {
@@ -113,7 +139,7 @@ static int check_access(struct grade_session *s)
 {
 	struct err e = { "" };
 	const char *paths[] = { s->o.out, path_join(&s->class.arena, s->o.out, "grades.db") };
-	for (size_t i = 0; i < ARRAY_LEN(paths) && !s->o.dry_run && s->o.package < 0; i++)
+	for (size_t i = 0; i < ARRAY_LEN(paths) && !s->o.dry_run && !s->o.package; i++)
 		if (access(paths[i], W_OK) != 0 && errno == EACCES && file_exists(paths[i])) {
 			err_set(&e, "you may not write to %s. Its owner can share it: see `dlab guide gradebook`", paths[i]);
 			return cmd_world(&e);
@@ -161,12 +187,12 @@ static int run_with_options(struct grade_session *s)
 	s->o.push = s->o.push ? trimmed(&s->class.arena, s->o.push) : NULL;
 	unsetenv(GRADE_TOKEN);
 	rc = grade_check_options(&s->o);
-	return rc != 0 ? rc : s->o.package >= 0 ? package(s) : grade_session_run(s, continues);
+	return rc != 0 ? rc : s->o.package ? package(s) : grade_session_run(s, continues);
 }
 
 static int run(int argc, char **argv)
 {
-	struct grade_session s = { .o = { .seed = -1, .seeds = 3, .box = BOX_OWN, .out = "grades", .package = -1 } };
+	struct grade_session s = { .o = { .seed = -1, .seeds = 3, .box = BOX_OWN, .out = "grades" } };
 	int rc = cmd_parse(&cmd_grade, argc, argv, &s.words, grade_take_option, &s.o);
 	class_init(&s.class);
 	if (rc == 0)

@@ -70,7 +70,8 @@ struct grade_options {
 	const char *image, *out, *rubric, *push, *roster, *assignment;
 	const char *regrade[REGRADE_MAX]; /* names of submissions */
 	size_t regrade_n;
-	int package;     /* of package.h; -1: none, people are graded */
+	enum { PACKAGE_NONE, PACKAGE_GRADESCOPE, PACKAGE_ACTIONS } package;
+	const char *languages; /* of a package */
 	const char *token; /* nobody who is graded finds it in the environment */
 };
 

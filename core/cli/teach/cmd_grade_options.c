@@ -5,7 +5,6 @@
 #include "base/workspace.h"
 #include "course/workspace_course.h"
 #include "grade/canvas/canvas.h"
-#include "grade/publish/package/package.h"
 #include "grade/publish/push.h"
 #include "grade/score/rubric.h"
 #include "runner/trials.h"
@@ -51,7 +50,7 @@ int grade_resolve_labs(struct grade_options *o)
 	if (o->scenarios.n)
 		return cmd_usage(&cmd_grade, "with --course, name scenario tests in its `test:` or `hidden:` lines, not with "
 			"--scenario");
-	if (o->package >= 0)
+	if (o->package)
 		return cmd_usage(&cmd_grade, "`dlab course package %s` makes a course's autograders", o->course_folder);
 	struct err e = { "" };
 	o->course = course_load_source(o->course_folder, &e);
@@ -88,8 +87,13 @@ static int take_box(struct grade_options *o, const char *value)
 
 static int take_package(struct grade_options *o, const char *value)
 {
-	o->package = package_find(value);
-	return o->package >= 0 ? 0 : cmd_usage(&cmd_grade, "--package must be gradescope or actions, not \"%s\"", value);
+	if (strcmp(value, "gradescope") == 0)
+		o->package = PACKAGE_GRADESCOPE;
+	else if (strcmp(value, "actions") == 0)
+		o->package = PACKAGE_ACTIONS;
+	else
+		return cmd_usage(&cmd_grade, "--package must be gradescope or actions, not \"%s\"", value);
+	return 0;
 }
 
 /* Unlike cmd_number, this reads all 19 digits of a drawn seed. */
@@ -214,7 +218,7 @@ static int check_times_url(const struct grade_options *o)
 	struct err e = { "" };
 	if (push_check_url(o->times, &e) != 0)
 		return cmd_usage(&cmd_grade, "--times: %s", e.text);
-	if (o->merge || o->recompute || o->package >= 0)
+	if (o->merge || o->recompute || o->package)
 		return cmd_usage(&cmd_grade, "--times URL needs Canvas's download, to tell which attempts were graded");
 	if (!*o->token)
 		return cmd_usage(&cmd_grade, "--times URL needs a Canvas access token in $" GRADE_TOKEN);
@@ -234,17 +238,19 @@ int grade_check_options(const struct grade_options *o)
 	if (grade_amends(&o->amendment) && (changes || o->roster || o->rubric))
 		return cmd_usage(&cmd_grade,
 			"--undo, --join and --remove take no submissions or files; give those in another run");
-	if ((o->adjust || o->forget.n) && (o->parts || o->package >= 0))
+	if ((o->adjust || o->forget.n) && (o->parts || o->package))
 		return cmd_usage(&cmd_grade, "--adjust and --forget cannot be combined with --shard or --package");
 	if (o->recompute && (o->regrade_n || o->parts || o->slurm))
 		return cmd_usage(&cmd_grade, "name the submissions to grade; the gradebook keeps results, but no code");
-	if (o->interview && (o->recompute || o->merge || o->parts || o->slurm || o->package >= 0))
+	if (o->interview && (o->recompute || o->merge || o->parts || o->slurm || o->package))
 		return cmd_usage(&cmd_grade, "--interview needs the submissions, and no --merge, --shard, --slurm or "
 			"--package. Work that is already graded is not tested again");
-	if (o->dry_run && (o->merge || o->package >= 0))
+	if (o->dry_run && (o->merge || o->package))
 		return cmd_usage(&cmd_grade, "--dry-run cannot be combined with --merge or --package");
-	if (o->regrade_n && (o->merge || o->package >= 0))
+	if (o->regrade_n && (o->merge || o->package))
 		return cmd_usage(&cmd_grade, "--regrade cannot be combined with --merge or --package");
+	if (o->languages && !o->package)
+		return cmd_usage(&cmd_grade, "--languages requires --package");
 	if (o->times && !o->course)
 		return cmd_usage(&cmd_grade,
 			"--times needs --course, which has the due dates; a rubric takes days in \"late\"");
@@ -328,8 +334,11 @@ const struct cmd_option grade_option_table[] = {
 	{ .name = "slurm", .value = "N", OPTION_NUMBER(struct grade_options, slurm, 1, PARTS_MAX),
 	  .help = "grade in N Slurm jobs, wait for them, and merge the results" },
 	{ .name = "shard", .value = "I/N", .help = "grade only shard I of N; give each shard its own --out" },
-	{ .name = "package", .value = "KIND", .choices = PACKAGE_KINDS,
+	{ .name = "package", .value = "KIND", .choices = "gradescope actions",
 	  .help = "instead of grading, write a Gradescope autograder (gradescope) or a GitHub workflow (actions). "
-		"The argument is dlab's .deb: a URL for actions, or an optional file for gradescope" },
+		"For actions, the argument is the URL of dlab's .deb. For gradescope, an optional .deb or .tar.gz of dlab "
+		"replaces this program" },
+	{ .name = "languages", .value = "LANG,...", OPTION_TEXT(struct grade_options, languages),
+	  .help = "with --package, the languages that the autograder installs (default: all six)" },
 	{ 0 },
 };

@@ -789,7 +789,7 @@ int grade_read_rubric(struct grade_session *s, struct err *e)
 		return 0;
 	s->rubric = rubric_read(s->o.rubric, is_scenario_test, &s->o.scenarios, e);
 	s->in.rubric = json_incref(s->rubric);
-	if (s->rubric && s->o.package < 0)
+	if (s->rubric && !s->o.package)
 		printf("Using the rubric %s.\n", s->o.rubric);
 	return s->rubric ? 0 : -1;
 }

@@ -173,18 +173,26 @@ static void read_tail(int log, char output[BUILD_OUTPUT_MAX])
 		snprintf(output, BUILD_OUTPUT_MAX, "The build failed without output, or took longer than " BUILD_LIMIT_S " s.");
 }
 
-/* A missing library is often the first of many errors, so the start of the log counts as well as its tail. */
-static const char *find_missing(struct intake *in, int log, const char *tail)
+const char *lab_build_log_head(struct arena *a, const char *path)
 {
-	char *head = arena_zero(&in->arena, LOG_HEAD_BYTES + 1);
-	const char *missing = pread(log, head, LOG_HEAD_BYTES, 0) > 0 ? missing_dependency(in, head) : NULL;
-	return missing || lseek(log, 0, SEEK_END) <= LOG_HEAD_BYTES ? missing : missing_dependency(in, tail);
+	char *head = arena_zero(a, LOG_HEAD_BYTES + 1);
+	int log = open(path, O_RDONLY | O_CLOEXEC);
+	ssize_t n = read(log, head, LOG_HEAD_BYTES);
+	close(log);
+	return n > 0 ? head : "";
 }
 
-static int blame(struct intake *in, const char *missing, const char *output, struct err *e)
+/* A missing library is often the first of many errors, so the start of the log counts as well as its tail. */
+static int blame(const struct grading *g, struct intake *in, const struct workspace *w, const char *log,
+	const char *output, struct err *e)
 {
 	if (disk_is_full(in->root))
 		return err_set(e, "cannot build, because the disk is full");
+	const char *head = lab_build_log_head(&in->arena, log), *missing = missing_dependency(in, head);
+	if (version_check(g, in, words_of(w, in->lab, "build"), log, head, e) != 0)
+		return -1;
+	if (!missing && strlen(head) == LOG_HEAD_BYTES)
+		missing = missing_dependency(in, output);
 	if (missing)
 		return err_set(e, "the build needs a tool, a library or a download that is not available here (%.400s)",
 			missing);
@@ -228,37 +236,33 @@ static int build_once(const struct grading *g, struct intake *in, const struct w
 		return -1;
 	int rc = build_undisturbed(&b, &(struct build_job){ .workspace = w, .lab = in->lab }, log, e);
 	read_tail(log, output);
-	const char *missing = rc != 0 ? find_missing(in, log, output) : NULL;
 	close(log);
 	if (rc == 0)
 		return 0;
-	return could_not_start ? -1 : blame(in, missing, output, e);
+	return could_not_start ? -1 : blame(g, in, w, log_path, output, e);
 }
 
 /* Python caches a module's compiled code beside it, but an isolated node may not write there, and would compile the
  * SDK at each cold start. Other modules get no cache, which would hide their warnings and could reorder their sets.
- * Returns the command that fills the cache; NULL if there is nothing to compile. */
-static char *const *sdk_cache_command(const struct grading *g, struct intake *in)
+ * Returns the list of files to compile, which the caller owns. */
+static json_t *sdk_files_to_cache(const struct grading *g, struct intake *in)
 {
-	static const char *const compiler[] = { "python3", "-I", "-m", "py_compile" };
+	json_t *paths = json_array();
 	if (g->box != BOX_OWN && g->box != BOX_USER)
-		return NULL;
+		return paths;
 	const struct file_list files = file_list_tree(&in->arena, in->tree);
-	const char **argv = arena_zero(&in->arena, sizeof compiler + (files.n + 1) * sizeof *argv);
-	size_t n = ARRAY_LEN(compiler);
-	memcpy(argv, compiler, sizeof compiler);
 	for (size_t i = 0; i < files.n; i++)
 		if (word_in(path_extension(files.path[i]), ".py") &&
 		    identical_files_is_unedited_sdk(g->references->starter_hashes, in, files.path[i]))
-			argv[n++] = path_join(&in->arena, in->tree, files.path[i]);
-	return n > ARRAY_LEN(compiler) ? (char *const *)(uintptr_t)argv : NULL;
+			json_array_append_new(paths, json_string_nocheck(path_join(&in->arena, in->tree, files.path[i])));
+	return paths;
 }
 
 int lab_build(const struct grading *g, struct intake *in, const struct workspace *w, const char *log_path,
 	char output[BUILD_OUTPUT_MAX], struct err *e)
 {
 	struct shortage_watch watch = { .folder = g->folder, .alone = g->alone };
-	char *const *fill_cache = sdk_cache_command(g, in); /* reads the files before the build can add links */
+	json_t *to_cache = sdk_files_to_cache(g, in); /* reads the files before the build can add links */
 	int rc, shortage;
 	do {
 		*output = '\0';
@@ -267,10 +271,12 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 		const char *said = rc == 0 ? NULL : arena_printf(&in->arena, "%s\n%s", output, rc < 0 ? e->text : "");
 		shortage = shortage_check(&watch, said, 1, e);
 	} while (shortage == SHORTAGE_RETRY);
+	if (rc == 0 && json_array_size(to_cache)) /* a failure only costs time */
+		(void)lab_build_script(g, &in->arena, w->root, "exec python3 -I -m py_compile \"$@\"", to_cache, "/dev/null",
+			output, IGNORED_ERROR);
+	json_decref(to_cache);
 	if (rc != 0)
 		return shortage != 0 ? -1 : rc;
-	if (fill_cache) /* a failure only costs time */
-		(void)lab_build_run(g, &in->arena, w->root, fill_cache, "/dev/null", output, IGNORED_ERROR);
 	const json_t *run = words_of(w, in->lab, "run");
 	const char *program = list_text(run, 0);
 	if (restore_own_files(in, w, e) != 0 || (g->box == BOX_DOCKER && check_mounts(in, run, e) != 0))
@@ -278,15 +284,21 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 	return strchr(program, '/') ? check_program(program, w->root, e) : 0;
 }
 
-int lab_build_run(const struct grading *g, struct arena *a, const char *folder, char *const *argv, const char *log_path,
-	char output[BUILD_OUTPUT_MAX], struct err *e)
+int lab_build_script(const struct grading *g, struct arena *a, const char *folder, const char *script,
+	const json_t *arguments, const char *log_path, char output[BUILD_OUTPUT_MAX], struct err *e)
 {
+	const char *const shell[] = { "sh", "-c", script, "sh" };
+	const char **argv = arena_zero(a, sizeof shell + (json_array_size(arguments) + 1) * sizeof *argv);
+	memcpy(argv, shell, sizeof shell);
+	for (size_t i = 0; i < json_array_size(arguments); i++)
+		argv[ARRAY_LEN(shell) + i] = list_text(arguments, i);
 	bool could_not_start = false;
 	const struct builder b = { g, a, &could_not_start };
 	int log = open_log(log_path, e);
 	if (log < 0)
 		return -1;
-	int rc = build_into_log(&b, &(struct build_job){ .root = folder, .argv = argv }, log, e);
+	const struct build_job job = { .root = folder, .argv = (char *const *)(uintptr_t)argv };
+	int rc = build_into_log(&b, &job, log, e);
 	read_tail(log, output);
 	close(log);
 	return rc == 0 ? 0 : could_not_start ? -1 : BUILD_FAILED;

@@ -351,10 +351,12 @@ static const char *details_of_pass(const struct test_runner *r, const struct sit
 }
 
 /* A node that fails may lack something that it had on the student's machine. That is not a score of 0. */
-static int check_blame(struct intake *in, const json_t *run, struct err *e)
+static int check_blame(const struct lab_job *job, struct intake *in, const json_t *run, struct err *e)
 {
 	bool started = !record_is(run, "start_failed");
 	const char *log = json_text(run, "stderr");
+	if (version_check(job->grading, in, nullptr, job->log, log, e) != 0)
+		return -1;
 	const char *missing = started ? missing_dependency_after_start(in, log) : missing_dependency(in, log);
 	if (missing)
 		return err_set(e, "the program needs a module or a tool that is not available here (%.400s)", missing);
@@ -377,9 +379,12 @@ static void withhold_output(const struct test_runner *r, const struct test *t, c
 static int describe_failure(const struct test_runner *r, const struct test *t, const json_t *run, struct grade *x,
 	struct err *e)
 {
-	if (check_blame(r->in, run, e) != 0) /* it quotes the node, which could describe a hidden test */
-		return may_quote(r, t) ? -1 : err_set(e, "in the %s %s, the program lacked a module or a tool, or could not be "
-			"started", kind_of(r->job, t), t->id);
+	if (check_blame(r->job, r->in, run, e) != 0) { /* it quotes the node, which could describe a hidden test */
+		if (may_quote(r, t))
+			return -1;
+		return err_set(e, starts_with(e->text, MISSING_TOOL) ? MISSING_TOOL "another runtime in the %s %s" :
+			"in the %s %s, the program lacked a module or a tool, or could not be started", kind_of(r->job, t), t->id);
+	}
 	x->verdict = json_get_string(run, "verdict", "failed");
 	x->rule = json_text(run, "rule");
 	x->seen = json_text(run, "seen");

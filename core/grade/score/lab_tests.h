@@ -32,7 +32,7 @@ int lab_job_spawn(const struct lab_job *, const char *folder, const char *progra
 int grader_error_summary(const char *problem);
 
 /* --- lab_build.c: builds a submission in isolation, and tells the student's errors from those of this machine --- */
-/* How the error begins if the machine lacks a compiler or an interpreter. */
+/* How the error begins if the machine lacks a compiler or an interpreter, or the version that the code needs. */
 #define MISSING_TOOL "the submission needs "
 
 enum { BUILD_FAILED = 1, BUILD_OUTPUT_MAX = 2000 };
@@ -43,10 +43,12 @@ enum { BUILD_FAILED = 1, BUILD_OUTPUT_MAX = 2000 };
 /* Returns 0; BUILD_FAILED with the end of the compiler's output; or -1 and an error if the code is not to blame. */
 [[nodiscard]] int lab_build(const struct grading *, struct intake *, const struct workspace *, const char *log,
 	char output[BUILD_OUTPUT_MAX], struct err *);
-/* Runs another command as a build is run. Returns 0; BUILD_FAILED with the end of its output; or -1 and an error. */
-[[nodiscard]]
-int lab_build_run(const struct grading *, struct arena *, const char *folder, char *const *argv, const char *log,
-	char output[BUILD_OUTPUT_MAX], struct err *);
+/* Runs a shell script as a build is run. `arguments` is a list of strings, or NULL. Returns 0; BUILD_FAILED; or -1 and
+ * an error. `output` gets the end of the log. */
+[[nodiscard]] int lab_build_script(const struct grading *, struct arena *, const char *folder, const char *script,
+	const json_t *arguments, const char *log, char output[BUILD_OUTPUT_MAX], struct err *);
+/* The start of a build's log, in the arena. */
+const char *lab_build_log_head(struct arena *, const char *log);
 
 /* --- storm_count.c: how many runs a test gets in a grading.
  *

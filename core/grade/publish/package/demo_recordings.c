@@ -1,13 +1,11 @@
 #include "package.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 
 #include "base/file_list.h"
 #include "base/files.h"
 #include "base/markdown_source.h"
 #include "base/subprocess.h"
-#include "base/workspace.h"
 #include "judge/lab/registry.h"
 #include "judge/play/live/scenario_files.h"
 #include "scenario/lesson_files.h"
@@ -52,22 +50,17 @@ static bool is_assigned(struct course *c, const char *lessons, const struct scen
 	return false;
 }
 
-static int add_recording(struct arena *a, const struct scenario *demo, const char *folder, const char *scratch,
-	struct err *e)
+static int add_recording(struct arena *a, const struct scenario *demo, const char *home, const char *folder,
+	const char *scratch, struct err *e)
 {
-	char *home = dlab_home(e);
-	if (!home)
-		return -1;
 	const char *installed = arena_printf(a, "%s/recordings/%s.db", home, demo->name);
 	const char *to = path_join(a, folder, path_name(installed));
-	bool can_record = file_is_folder(path_join(a, home, "solutions"));
-	free(home);
 	if (file_exists(installed))
 		return file_copy_new(installed, to, e);
-	return can_record ? demo_record(demo->name, to, scratch, e) : 0;
+	return file_exists_in(home, "solutions") ? demo_record(demo->name, to, scratch, e) : 0;
 }
 
-int demo_recordings_make(struct course *c, const char *folder, const char *scratch, struct err *e)
+int demo_recordings_make(struct course *c, const char *home, const char *folder, const char *scratch, struct err *e)
 {
 	struct demo_list demos;
 	struct buf lessons = BUF_EMPTY;
@@ -77,7 +70,7 @@ int demo_recordings_make(struct course *c, const char *folder, const char *scrat
 	int rc = folder_make(folder, e);
 	for (size_t i = 0; i < demos.n && rc == 0; i++)
 		if (is_assigned(c, buf_cstr(&lessons), demos.demo[i]))
-			rc = add_recording(&c->arena, demos.demo[i], folder, scratch, e);
+			rc = add_recording(&c->arena, demos.demo[i], home, folder, scratch, e);
 	demo_list_close(&demos);
 	buf_done(&lessons);
 	return rc;

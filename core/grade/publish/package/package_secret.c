@@ -1,51 +1,40 @@
 #include "package.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 
+#include "base/file_list.h"
 #include "base/files.h"
 
 #define SECRET_FILE ".autograder-secret"
 
-enum { SECRET_FILE_MAX = 1024 };
+enum { SECRET_DIGITS = 32, SECRET_FILE_MAX = 1024 };
 
-static int generate(struct package_secret *secret, struct err *e)
+const char *package_secret_get(struct arena *a, const char *folder, struct err *e)
 {
+	const char *path = path_join(a, folder, SECRET_FILE), *secret = nullptr;
+	struct buf text = {};
 	uint64_t bits[2];
-	if (getrandom(bits, sizeof bits, 0) != sizeof bits)
-		return err_errno(e, "cannot generate the autograder's secret");
-	snprintf(secret->hex, sizeof secret->hex, "%016" PRIx64 "%016" PRIx64, bits[0], bits[1]);
-	return 0;
-}
-
-static int load(const char *path, struct package_secret *secret, struct err *e)
-{
-	struct buf text = BUF_EMPTY;
-	int rc = file_read(path, SECRET_FILE_MAX, &text, e);
-	if (rc == 0 && strspn(buf_cstr(&text), "0123456789abcdef") != PACKAGE_SECRET_DIGITS)
-		rc = err_set(e, "%s is damaged; restore it, or delete it to give all submissions new seeds", path);
-	snprintf(secret->hex, sizeof secret->hex, "%.*s", PACKAGE_SECRET_DIGITS, buf_cstr(&text));
+	if (!file_exists(path)) {
+		if (getrandom(bits, sizeof bits, 0) == sizeof bits)
+			return arena_printf(a, "%016" PRIx64 "%016" PRIx64, bits[0], bits[1]);
+		err_errno(e, "cannot generate the autograder's secret");
+	} else if (file_read(path, SECRET_FILE_MAX, &text, e) == 0) {
+		if (strspn(buf_cstr(&text), "0123456789abcdef") == SECRET_DIGITS)
+			secret = arena_printf(a, "%.*s", SECRET_DIGITS, text.s);
+		else
+			err_set(e, "%s is damaged; restore it, or delete it to give all submissions new seeds", path);
+	}
 	buf_done(&text);
-	return rc;
+	return secret;
 }
 
-int package_secret_get(const char *folder, struct package_secret *secret, struct err *e)
+int package_secret_keep(struct arena *a, const char *folder, const char *secret, struct err *e)
 {
-	char *path = xasprintf("%s/" SECRET_FILE, folder);
-	int rc = file_exists(path) ? load(path, secret, e) : generate(secret, e);
-	free(path);
-	return rc;
-}
-
-int package_secret_keep(const char *folder, const struct package_secret *secret, struct err *e)
-{
-	char *path = xasprintf("%s/" SECRET_FILE, folder);
+	const char *path = path_join(a, folder, SECRET_FILE);
 	mode_t mask = umask(S_IRWXG | S_IRWXO);
-	int rc = file_exists(path) ? 0 : file_replace(path, slice_of(secret->hex), e);
+	int rc = file_exists(path) ? 0 : file_replace(path, slice_of(secret), e);
 	umask(mask);
-	free(path);
 	return rc;
 }

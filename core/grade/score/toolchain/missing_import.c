@@ -62,10 +62,8 @@ static bool is_wrong_sdk_import(struct intake *in, const char *path, const char 
  * an import statement in `source`, the line that javac quotes. */
 static bool is_java_library(struct intake *in, const char *package, const char *source)
 {
-	static const char *const domains[] = { "com.", "org.", "net.", "io.", "edu.", "javax.", "jakarta.", "lombok" };
-	for (size_t i = 0; i < ARRAY_LEN(domains); i++)
-		if (starts_with(package, domains[i]))
-			return true;
+	if (first_match(&in->arena, "^((com|org|net|io|edu|javax|jakarta)\\.|lombok)", package))
+		return true;
 	const char *top = arena_printf(&in->arena, "%.*s", (int)strcspn(package, "."), package);
 	return starts_with(source + strspn(source, " \t"), "import ") &&
 		!word_in(top, "java dlab") && !misspells_sdk(top);
@@ -127,14 +125,14 @@ static bool is_dependency(struct intake *in, const char *name, const char *exten
 	return !is_wrong_sdk_import(in, name, extension) && !is_wrong_standard_import(in, name, extension);
 }
 
-enum missing_import missing_import(struct intake *in, const char *line, const char *following)
+bool is_missing_import(struct intake *in, const char *line, const char *following)
 {
 	for (size_t i = 0; i < ARRAY_LEN(messages); i++) {
 		const char *at = strstr(line, messages[i].before);
 		if (!at || !strstr(line, messages[i].also))
 			continue;
 		const char *name = name_at(&in->arena, at + strlen(messages[i].before));
-		return is_dependency(in, name, messages[i].extension, following) ? IMPORT_DEPENDENCY : IMPORT_MISTAKE;
+		return is_dependency(in, name, messages[i].extension, following);
 	}
-	return IMPORT_NONE;
+	return false;
 }

@@ -19,21 +19,24 @@ const char *toolchain_doubt(const struct grading *, struct intake *, const char 
  * code may work on the student's machine, so such a failure is not a score of 0. A wrong import of the SDK or the
  * standard library gives the same messages, but is the student's mistake. In doubt, a dependency is missing --- */
 
-/* The first line of `output` that reports a missing tool, library, language version or network; NULL if none does.
+/* The first line of `output` that reports a missing tool, library or network; NULL if none does.
  * `output` is that of a failed build, or the log of a node that did not start. The line is in the intake's arena. */
 const char *missing_dependency(struct intake *, const char *output);
 /* The same for the log of a node that crashed later, in which only a failed import counts. */
 const char *missing_dependency_after_start(struct intake *, const char *log);
 
 /* --- missing_import.c: reads a compiler's or an interpreter's message about an import that it cannot find --- */
-enum missing_import {
-	IMPORT_NONE,      /* the line is no such message */
-	IMPORT_MISTAKE,   /* it would fail on the student's machine too */
-	IMPORT_DEPENDENCY /* it may name something that is installed there */
-};
+/* True if it may name something that is installed on the student's machine. `following` is the output after it. */
+bool is_missing_import(struct intake *, const char *line, const char *following);
 
-/* `following` is the output after the line. */
-enum missing_import missing_import(struct intake *, const char *line, const char *following);
+/* --- version_differences.c: recognizes code that fails only with this version of a compiler or runtime --- */
+
+/* -1 and an error if another version could accept the code. `output` is that of the failed command `build`, or a
+ * node's log if `build` is NULL. It may repeat the build, and overwrites the file `log`. */
+[[nodiscard]] int version_check(const struct grading *, struct intake *, const json_t *build, const char *log,
+	const char *output, struct err *);
+/* The first match of an extended regular expression, in which ^ and $ match at each line; NULL if there is none. */
+const char *first_match(struct arena *, const char *pattern, const char *text);
 
 /* --- standard_names.c: recognizes a typo in a common name of a standard library --- */
 /* `name` is a module, header or package, or a name imported from a Python module. `extension` gives the language, as

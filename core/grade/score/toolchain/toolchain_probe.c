@@ -41,14 +41,13 @@ static int run_probe(const struct grading *g, struct arena *a, const struct prob
 {
 	/* A program that is not installed is reported if a submission turns out to need it. */
 	const char *script = arena_printf(a, "command -v %s >/dev/null || exit 0; %s", p->program, p->script);
-	const char *argv[] = { "sh", "-c", script, p->program, NULL };
 	const char *log = arena_printf(a, "%s.txt", folder);
 	char output[BUILD_OUTPUT_MAX];
 	int rc = file_write_new(path_join(a, folder, p->file), slice_of(p->source), e);
 	if (rc == 0 && g->box == BOX_USER)
 		rc = stranger_give(folder, e);
 	if (rc == 0)
-		rc = lab_build_run(g, a, folder, (char *const *)(uintptr_t)argv, log, output, e);
+		rc = lab_build_script(g, a, folder, script, nullptr, log, output, e);
 	tree_remove(folder, IGNORED_ERROR);
 	if (rc != BUILD_FAILED)
 		return rc;
@@ -113,10 +112,9 @@ int toolchain_probe(const struct grading *g, struct intake *in, const struct wor
 const char *toolchain_doubt(const struct grading *g, struct intake *in, const char *log_path)
 {
 	int module = go_version_of_module(in->root);
-	const char *argv[] = { "sh", "-c", "cd / && go version", NULL };
 	char output[BUILD_OUTPUT_MAX];
-	if (module < GO_LOOP_VARIABLES || lab_build_run(g, &in->arena, in->root, (char *const *)(uintptr_t)argv, log_path,
-		output, IGNORED_ERROR) != 0)
+	if (module < GO_LOOP_VARIABLES ||
+	    lab_build_script(g, &in->arena, in->root, "cd / && go version", nullptr, log_path, output, IGNORED_ERROR) != 0)
 		return NULL;
 	int installed = go_version_in(output);
 	return !installed || installed >= GO_LOOP_VARIABLES ? NULL : arena_printf(&in->arena,
