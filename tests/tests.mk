@@ -45,7 +45,7 @@ $(BUILD)/libdlab.a: $(OBJ) $(BUILD)/tests/unit/no_commands.o
 # Most unit tests link much of the library, which gold does faster than the default linker.
 TEST_LINKER = $(if $(SANITIZE),,$(if $(shell command -v ld.gold),-fuse-ld=gold))
 # A test's function __wrap_NAME takes the place of the library's NAME.
-FAKES = $(shell grep -o '__wrap_[a-z_]*' tests/unit/test_$*.c | sed 's/__wrap_/-Wl,--wrap=/' | sort -u)
+FAKES = $(shell grep -o '__wrap_[a-z0-9_]*' tests/unit/test_$*.c | sed 's/__wrap_/-Wl,--wrap=/' | sort -u)
 $(BUILD)/tests/test_%: $(BUILD)/tests/unit/test_%.o $(BUILD)/libdlab.a
 	$(LINK) $(TEST_LINKER) $(FAKES) $(shell pkg-config --libs cmocka)
 
@@ -93,7 +93,7 @@ unit: programs ## run only the unit tests
 	@$(SUITES) quick --only unit/
 
 GOLDEN_UNITS = test_decode_clients test_screens test_levels_view test_performance_view test_fabric_model \
-	test_history_reports test_score_terms
+	test_fabric_parts test_fabric_sockets test_history_reports test_score_terms
 golden: ## rewrite the files in tests/golden from today's output
 	+@$(SUBMAKE) all $(BUILD)/tests/cli/dlab $(GOLDEN_UNITS:%=$(BUILD)/tests/%)
 	@GOLDEN=write $(SUITES) --only $(GOLDEN_UNITS) replay.sh boards.sh steps.sh
