@@ -100,6 +100,7 @@ static json_t *safe_string(const char *text, size_t columns)
 
 static json_t *candidate_of(struct advice a)
 {
+	assert(a.basis < ARRAY_LEN(basis_names));
 	json_t *events = json_array();
 	for (size_t i = 0; i < ADVICE_EVENTS_MAX; i++)
 		if (a.events[i])

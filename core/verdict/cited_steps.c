@@ -18,6 +18,7 @@ static void add_cited_step(struct cited_steps *c, struct cited_step added)
 			*s = s->priority < added.priority ? added : *s;
 			return;
 		}
+	assert(c->n < CITED_STEPS_MAX);
 	if (added.step)
 		c->at[c->n++] = added;
 }

@@ -127,6 +127,7 @@ static void nominate_query(struct inquiry *q)
 /* A silent node has no event that a path could lead to. Its last message to a peer shows where it stopped. */
 static void nominate_last_exchange(struct inquiry *q, int node)
 {
+	assert(inquiry_has(q, q->silent, node));
 	lane_set witnesses = q->involved & ~q->silent;
 	const struct event *sent = inquiry_last(q, EVENT_SEND, node, q->until);
 	while (sent && !inquiry_has(q, witnesses ? witnesses : ~q->silent, sent->dst))
@@ -142,8 +143,8 @@ static void nominate_last_exchange(struct inquiry *q, int node)
 /* The node that progress waits for is silent, or else the diagnosis begins with a message to it. */
 static void nominate_stuck_node(struct inquiry *q)
 {
-	uint64_t diagnosed = (uint64_t)json_integer_value(json_array_get(q->run->diagnosed, 0));
-	int node = diagnosed ? trace_at(q->trace, diagnosed)->dst : LANE_NONE;
+	const struct event *diagnosed = inquiry_listed(q, q->run->diagnosed, 0);
+	int node = diagnosed ? diagnosed->dst : LANE_NONE;
 	for (int i = q->lanes->nodes; i-- > 0;)
 		node = inquiry_has(q, q->silent, i) ? i : node;
 	if (q->silent)

@@ -35,6 +35,7 @@ static bool is_late_or_duplicate(const struct inquiry *q, const struct event *in
 
 static const struct event *last_input(const struct inquiry *q, struct window w, input_filter *matches)
 {
+	assert(lane_is_node(q->lanes, w.node) && w.before - 1 <= q->until);
 	for (uint64_t seq = w.before - 1; seq > w.after; seq--) {
 		const struct event *e = trace_at(q->trace, seq);
 		if (step_receiver(q->lanes, e) == w.node && matches(q, e))
@@ -148,6 +149,7 @@ static bool is_about_request(const struct inquiry *q)
 /* An earlier step than the one with the wrong output; or NULL. */
 static const struct event *cause_of_output(struct inquiry *q, const struct event *wrong, const struct event *step)
 {
+	assert(step_receiver(q->lanes, step) == step->dst && wrong->seq <= q->until);
 	struct window w = { step->dst, 0, step->seq };
 	const struct event *own = last_claim(q, w);
 	const struct event *request = wrong->kind == EVENT_REPLY ? inquiry_request(q, wrong) : NULL;
@@ -195,9 +197,8 @@ static bool is_symptom(const struct inquiry *q, const struct event *e)
 static const struct event *last_diagnosed_step(const struct inquiry *q)
 {
 	for (size_t i = json_array_size(q->run->diagnosed); i-- > 0;) {
-		uint64_t seq = (uint64_t)json_integer_value(json_array_get(q->run->diagnosed, i));
-		const struct event *e = seq - 1 < q->until ? trace_at(q->trace, seq) : NULL;
-		if (e && inquiry_step(q, e))
+		const struct event *e = inquiry_listed(q, q->run->diagnosed, i);
+		if (e->seq <= q->until && inquiry_step(q, e))
 			return is_symptom(q, e) ? NULL : e;
 	}
 	return NULL;
@@ -240,6 +241,7 @@ static const struct event *shown_for(const struct inquiry *q, const struct event
 void nominate_decisive_step(struct inquiry *q)
 {
 	q->decisive = shown_for(q, decisive_event(q));
+	assert(!q->decisive || q->decisive->seq <= q->until); /* or the story could not show it */
 	inquiry_nominate(q, q->decisive, RANK_EVIDENCE);
 	inquiry_nominate(q, q->last_arrival, RANK_TRIGGER);
 }

@@ -35,20 +35,16 @@ json_t *explanation_make(const struct failed_run *run)
 {
 	struct inquiry q;
 	inquiry_init(&q, run);
-	for (size_t i = 0; i < json_array_size(run->diagnosed); i++) {
-		uint64_t seq = (uint64_t)json_integer_value(json_array_get(run->diagnosed, i));
-		inquiry_nominate(&q, trace_at(q.trace, seq), RANK_EVIDENCE);
-	}
+	for (size_t i = 0; i < json_array_size(run->diagnosed); i++)
+		inquiry_nominate(&q, inquiry_listed(&q, run->diagnosed, i), RANK_EVIDENCE);
 	nominate_paths(&q);
 	if (!run->is_opaque) {
 		explain_messages(&q);
 		nominate_decisive_step(&q);
 	}
 	explain_state(&q);
-	for (size_t i = 0; i < json_array_size(run->noted); i++) { /* context only: they have chosen no step */
-		uint64_t seq = (uint64_t)json_integer_value(json_array_get(run->noted, i));
-		inquiry_nominate(&q, trace_at(q.trace, seq), RANK_EVIDENCE);
-	}
+	for (size_t i = 0; i < json_array_size(run->noted); i++) /* context only: they have chosen no step */
+		inquiry_nominate(&q, inquiry_listed(&q, run->noted, i), RANK_EVIDENCE);
 	if (run->needs_no_crash)
 		inquiry_fact(&q, "faults", "the same rule is also broken in a rerun without crashes");
 	json_t *story = story_make(&q), *prints = story_summarize(&q, story);

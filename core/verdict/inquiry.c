@@ -49,6 +49,8 @@ static void read_finding(struct inquiry *q)
 		cite(q, q->run->evidence[i], RANK_EVIDENCE);
 	for (size_t i = 0; i < q->claims_n; i++) {
 		const struct finding_claim *c = &q->claims[i];
+		assert(c->node >= 0 && c->seq <= trace_count(q->trace));
+		assert(i == 0 || c[-1].seq - 1 <= c->seq - 1); /* in order, and those without an event last */
 		cite(q, c->seq, RANK_CLAIM);
 		q->involved |= node_bit(q, c->node);
 		q->suspects |= c->is_wrong ? node_bit(q, c->node) : 0;
@@ -91,7 +93,7 @@ static int64_t failure_ns(const struct inquiry *q)
 		t_ns = gave_up ? op->call_ns + op->timeout_ms * NS_PER_MS : end_ns;
 	}
 	for (size_t i = 0; i < json_array_size(q->run->diagnosed); i++) { /* a stall may show only later */
-		int64_t later_ns = trace_at(q->trace, (uint64_t)json_integer_value(json_array_get(q->run->diagnosed, i)))->t_ns;
+		int64_t later_ns = inquiry_listed(q, q->run->diagnosed, i)->t_ns;
 		t_ns = later_ns > t_ns ? later_ns : t_ns;
 	}
 	return t_ns;
@@ -127,6 +129,9 @@ void inquiry_init(struct inquiry *q, const struct failed_run *run)
 	accuse_informant(q);
 	index_fates(q);
 	subject_identify(q);
+	assert(!(q->silent & ~q->suspects) && !(q->suspects & ~q->accused) && !(q->accused & ~lanes_all_nodes(q->lanes)));
+	assert(q->symptom ? q->first->seq <= q->culprit->seq && q->culprit->seq <= q->symptom->seq : !q->culprit);
+	assert(!q->alias.n || q->origin);
 }
 
 void inquiry_done(struct inquiry *q)
@@ -163,6 +168,7 @@ void inquiry_conclude(struct inquiry *q, const char *about, int priority, const 
 
 void inquiry_nominate(struct inquiry *q, const struct event *e, enum rank rank)
 {
+	assert(!e || e == trace_at(q->trace, e->seq));
 	if (e && e->seq <= q->until && q->rank[e->seq] < rank)
 		q->rank[e->seq] = (uint8_t)rank;
 }
@@ -178,10 +184,17 @@ bool inquiry_is_evidence(const struct inquiry *q, uint64_t seq)
 	return false;
 }
 
+const struct event *inquiry_listed(const struct inquiry *q, const json_t *seqs, size_t i)
+{
+	uint64_t seq = (uint64_t)json_integer_value(json_array_get(seqs, i));
+	assert(seq <= trace_count(q->trace));
+	return seq ? trace_at(q->trace, seq) : nullptr;
+}
+
 bool inquiry_is_diagnosed(const struct inquiry *q, const struct event *e)
 {
 	for (size_t i = 0; i < json_array_size(q->run->diagnosed); i++)
-		if (json_integer_value(json_array_get(q->run->diagnosed, i)) == (json_int_t)e->seq)
+		if (inquiry_listed(q, q->run->diagnosed, i) == e)
 			return true;
 	return false;
 }
@@ -227,6 +240,7 @@ const struct event *inquiry_step(const struct inquiry *q, const struct event *e)
 
 const struct event *inquiry_next_output(const struct inquiry *q, const struct event *input, const struct event *after)
 {
+	assert(input->seq <= after->seq);
 	for (uint64_t seq = after->seq + 1; seq <= q->until && seq < input->seq + STEP_EVENTS_MAX; seq++) {
 		const struct event *e = trace_at(q->trace, seq);
 		if (step_receiver(q->lanes, e) == input->dst)
@@ -270,6 +284,7 @@ const struct event *inquiry_fate(const struct inquiry *q, const struct event *se
 
 bool inquiry_is_late(const struct inquiry *q, const struct event *sent, const struct event *arrival)
 {
+	assert(sent->msg == arrival->msg);
 	return arrival->t_ns - sent->t_ns > LATE_MS * NS_PER_MS + 2 * q->run->network->mean_ns;
 }
 
@@ -300,6 +315,7 @@ const struct op *inquiry_op_of(const struct inquiry *q, const struct event *e)
 
 const struct event *inquiry_last(const struct inquiry *q, int kind, int node, uint64_t until)
 {
+	assert(until <= trace_count(q->trace));
 	for (; until; until--) {
 		const struct event *e = trace_at(q->trace, until);
 		if (e->kind == kind && event_lane(e) == node)

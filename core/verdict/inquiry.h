@@ -53,6 +53,8 @@ void inquiry_conclude(struct inquiry *, const char *about, int priority, const c
 /* The event may be NULL. */
 void inquiry_nominate(struct inquiry *, const struct event *, enum rank);
 bool inquiry_is_evidence(const struct inquiry *, uint64_t seq);
+/* The i'th event in a list of the advice, such as `diagnosed`; NULL after the last. */
+const struct event *inquiry_listed(const struct inquiry *, const json_t *seqs, size_t i);
 /* The advice cites it. */
 bool inquiry_is_diagnosed(const struct inquiry *, const struct event *);
 /* It is the event of a wrong claim. */

@@ -68,6 +68,7 @@ static void nominate_faults(struct story *s, int64_t since_ns)
 	for (size_t i = s->faults.n; i-- > 0;) {
 		const struct fault_line *f = &s->faults.line[i];
 		enum rank rank = rank_of_fault(s->q, f, since_ns);
+		assert(rank < RANK_EVIDENCE);
 		if (f->is_crash)
 			merge_crashes(s->q, trace_at(s->q->trace, f->seq));
 		if (counts[rank]++ < (rank == RANK_CONTEXT ? FAULTS_MAX : FAULTS_MAX / 2))

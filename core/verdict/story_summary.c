@@ -116,6 +116,7 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		return 0;
 	if (q->silent && q->rank[e->seq] < RANK_TRIGGER && e->msg && !involves_suspect(q, e))
 		return 0;
+	assert(q->rank[e->seq] > RANK_NONE && q->rank[e->seq] < ARRAY_LEN(of_rank));
 	bool is_beside_claims = q->rank[e->seq] == RANK_EVIDENCE && q->claims_n > 1 && e->msg;
 	int priority = of_rank[is_beside_claims ? RANK_TRIGGER : q->rank[e->seq]];
 	const struct event *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
@@ -389,13 +390,17 @@ json_t *story_summarize(struct inquiry *q, json_t *story)
 {
 	struct summary s = { .q = q, .n = json_array_size(story) };
 	json_t *prints = json_array();
-	for (size_t i = 0; i < s.n; i++)
+	assert(s.n <= STORY_LINES);
+	for (size_t i = 0; i < s.n; i++) {
 		s.e[i] = trace_at(q->trace, (uint64_t)json_get_int(json_array_get(story, i), "seq", 0));
+		assert(s.e[i]->seq <= q->until && (i == 0 || s.e[i - 1]->seq < s.e[i]->seq));
+	}
 	weigh(&s);
 	for (size_t i = 0; i < s.n; i++) {
 		json_t *line = json_array_get(story, i);
 		const struct event *handler = handler_of(q, s.e[i]), *sent = sent_of(q, s.e[i]);
 		const char *text = short_text(q, s.e[i], json_get_string(line, "text", ""));
+		assert(s.priority[i] >= 0 && s.priority[i] <= PRIORITY_SYMPTOM);
 		json_object_set_new(line, "priority", json_integer(s.priority[i]));
 		q->shows_crash |= s.e[i]->kind == EVENT_KILL && s.priority[i] >= PRIORITY_CONTEXT;
 		add_claims(q, line, s.e[i]);

@@ -40,6 +40,7 @@ static bool is_repeated_by(const struct inquiry *q, const struct event *e, const
 /* Of equals, the latest. A repetition comes with the first arrival that it repeats. False if none is left. */
 static bool add_least_redundant(const struct inquiry *q, struct sample *s, const uint64_t *listed, size_t n)
 {
+	assert(s->n < SUBJECT_ARRIVALS_MAX);
 	size_t least = SIZE_MAX;
 	const struct event *best = NULL;
 	while (n-- > 0) {

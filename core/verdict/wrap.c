@@ -51,6 +51,7 @@ struct slice wrap_take_row(struct slice *text, int columns)
 		for (next = space; next < text->n && text->s[next] == ' ';)
 			next++;
 	}
+	assert(end <= next && next <= text->n && (next > 0 || text->n == 0)); /* so a caller's loop ends */
 	struct slice row = { text->s, end };
 	*text = (struct slice){ text->s + next, text->n - next };
 	return row;
