@@ -318,8 +318,11 @@ void net_arrive(struct net *net, const struct packet *p, int64_t now_ns)
 
 void net_give_up(struct net *net, const struct packet *p)
 {
+	struct net_socket *opener = p->from ? p->from->peer : nullptr;
 	if (p->from)
 		break_with(net, p->from, ETIMEDOUT);
+	if (p->kind == PACKET_SYN_ACK && opener) /* its SYN has arrived, so nothing else would end its connect */
+		break_with(net, opener, ETIMEDOUT);
 }
 
 bool net_end_has_arrived(const struct net_socket *s)
