@@ -131,8 +131,8 @@ class Copy:
 
     def build(self, suites):
         units = {f"build/tests/{Path(suite).stem}" for suite, _ in suites if suite.startswith("unit/")}
-        subprocess.run([os.environ.get("MAKE", "make"), "-s", "UNITS=no", "CAN_STEP=", "build/dlab",
-                        "build/tests/cli/dlab", *sorted(units)], cwd=self.tree, check=True)
+        subprocess.run([os.environ.get("MAKE", "make"), "-s", "build/dlab", "build/tests/cli/dlab", *sorted(units)],
+                       cwd=self.tree, check=True)
 
     def command(self, suite):
         if suite.startswith("unit/"):

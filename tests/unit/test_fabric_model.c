@@ -3,11 +3,19 @@
 #include "fabric_node.h"
 #include "golden.h"
 
+#include <malloc.h>
+#include <sched.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 
 #include "fabric/fabric.h"
+#include "fabric/interceptor.h"
 #include "fabric/server_node.h"
+#include "trace/byzantine_mark.h"
+#include "trace/node_steps.h"
 #include "trace/trace.h"
+#include "verdict/cited_steps.h"
+#include "verdict/explanation.h"
 #include "vtime/vtime.h"
 
 enum { NODES = 3, TIMERS = 3, INPUTS = 4096, MESSAGES = 1 << 15, LONG_MS = 60000 };
@@ -38,6 +46,9 @@ static struct world {
 	lane_set cut[NODES + SERVICES];
 	uint64_t newest[NODES][NODES]; /* the last message that arrived on a link */
 	unsigned injected;             /* FAULT_BITs */
+	const char *process_before;
+	struct arena texts;            /* if they move: the fabric's arena */
+	bool moves_texts;
 } *w;
 
 static char *program;
@@ -175,7 +186,40 @@ static bool is_settled(void)
 	return true;
 }
 
+/* The twins are the one node n1, which has one life cycle. Each other event of theirs says which of them it was. */
+static void check_twin_event(const struct event *e)
+{
+	unsigned by = event_mark(e) & (MARK_BY_A | MARK_BY_B);
+	if (e->kind == EVENT_START || e->kind == EVENT_READY || e->kind == EVENT_KILL || e->kind == EVENT_EXIT ||
+		e->kind == EVENT_PAUSE || e->kind == EVENT_RESUME)
+		check_life(&w->node[e->src], e);
+	if (e->kind == EVENT_SEND || e->kind == EVENT_LOG || e->kind == EVENT_ARM)
+		assert_int_equal(by != 0, e->src == 0);
+	if (e->kind == EVENT_RECV && lane_is_service(&w->lanes, e->dst))
+		w->ops->post(w->f, &(struct parcel){ e->dst, e->src, SLICE("{\"type\":\"ok\"}"), .in_reply_to = -1 }, NO_ERROR);
+}
+
 /* --- running --- */
+
+/* What a fabric may change while it is open. A process keeps its inotify descriptors, which are slow to close. */
+static const char *process_state(void)
+{
+	struct sigaction io, alarm;
+	struct itimerval timer;
+	cpu_set_t cpus;
+	int descriptors = 0;
+	for (int fd = 0; fd < 40; fd++) {
+		char target[32] = "";
+		if (readlink(FORMAT("/proc/self/fd/%d", fd), target, sizeof target - 1) > 0)
+			descriptors += !strstr(target, "inotify");
+	}
+	sigaction(SIGIO, nullptr, &io);
+	sigaction(SIGALRM, nullptr, &alarm);
+	getitimer(ITIMER_REAL, &timer);
+	sched_getaffinity(0, sizeof cpus, &cpus);
+	return FORMAT("%d descriptors, %d CPUs, default SIGIO %d and SIGALRM %d, a timer of %d us", descriptors,
+		CPU_COUNT(&cpus), io.sa_handler == SIG_DFL, alarm.sa_handler == SIG_DFL, (int)timer.it_interval.tv_usec);
+}
 
 static uint16_t intern(void *trace, struct slice type)
 {
@@ -204,6 +248,7 @@ static void prepare(const struct fabric_ops *ops, int nodes, const char *way, ui
 
 static void start(void)
 {
+	w->process_before = process_state();
 	assert_non_null(w->f = w->ops->open(&w->cluster, NO_ERROR));
 	for (int i = 0; i < w->lanes.nodes; i++)
 		assert_int_equal(w->ops->start(w->f, i, NO_ERROR), 0);
@@ -211,7 +256,14 @@ static void start(void)
 
 static void finish(void)
 {
+	pid_t pids[NODES] = {};
+	for (int i = 0; i < w->lanes.nodes; i++)
+		pids[i] = w->ops->pid(w->f, i);
 	w->ops->close(w->f);
+	for (int i = 0; i < NODES; i++)
+		assert_true(!pids[i] || kill(pids[i], 0) != 0);
+	assert_string_equal(process_state(), w->process_before);
+	arena_done(&w->texts);
 	trace_free(w->trace);
 	arena_done(&w->arena);
 	free(w);
@@ -224,6 +276,8 @@ static const struct event *take(int64_t until_ns)
 	int got = w->ops->next(w->f, until_ns > now_ns ? until_ns : now_ns, &e, NO_ERROR);
 	assert_in_range(got, 0, 1);
 	assert_true(got || w->ops->now(w->f) >= until_ns);
+	if (got && w->moves_texts && e.text.n)
+		e.text = arena_copy(&w->arena, e.text);
 	return got ? trace_at(w->trace, trace_append(w->trace, &e)) : NULL;
 }
 
@@ -231,7 +285,18 @@ static void run_for(int64_t ms)
 {
 	int64_t until_ns = w->ops->now(w->f) + ms * NS_PER_MS;
 	for (const struct event *e; (e = take(until_ns));)
-		check_event(e);
+		(w->ops == &fabric_twins ? check_twin_event : check_event)(e);
+}
+
+/* The old arena is overwritten as it is freed, so a text that stayed there no longer matches the trace. */
+static void move_texts(void)
+{
+	struct arena old = w->texts;
+	arena_init(&w->texts);
+	w->ops->move_texts(w->f, &w->texts);
+	mallopt(M_PERTURB, '?');
+	arena_done(&old);
+	mallopt(M_PERTURB, 0);
 }
 
 static void post(int node, const char *members)
@@ -251,6 +316,8 @@ static void inject(const char *text)
 	if (!is_possible)
 		return;
 	assert_int_equal(w->ops->fault(w->f, f, &e), 0);
+	if (w->moves_texts)
+		move_texts();
 	w->injected |= FAULT_BIT(f->kind);
 	for (int i = 0; i < NODES + SERVICES; i++) {
 		lane_set from = f->to & lane_bit(i) ? f->from : 0;
@@ -289,6 +356,10 @@ static void settle(void)
 		"slow n1,n2,n3 off", "heal" };
 	for (size_t i = 0; i < ARRAY_LEN(repairs); i++)
 		inject(repairs[i]);
+	if (w->ops == &fabric_twins) {
+		run_for(LONG_MS);
+		return;
+	}
 	for (int i = 0; i < LONG_MS / 10 && !is_settled(); i++)
 		run_for(10);
 	assert_true(is_settled());
@@ -301,6 +372,8 @@ static void play(int steps, bool may_trace)
 	while (steps-- > 0) {
 		if (one_in(2))
 			inject_random(may_trace);
+		if (w->moves_texts)
+			move_texts();
 		int node = pick(NODES);
 		post(node, FORMAT("\"hops\":%d", 1 + pick(3)));
 		run_for(pick(5));
@@ -330,6 +403,141 @@ static void sim_in_lockstep(void **)
 	}
 	assert_true(IS_SAMPLE || golden_file_matches("models", "fabric_traces", &traces));
 	buf_done(&traces);
+}
+
+static uint64_t hash_of_play(int steps)
+{
+	play(steps, false);
+	uint64_t hash = trace_hash(w->trace);
+	finish();
+	return hash;
+}
+
+/* Neither a shortcut on one core, nor finding out how the nodes keep time, changes a run. */
+static void the_way_of_running_does_not_matter(void **)
+{
+	for (uint64_t seed = 1; seed <= seeds(3); seed++) {
+		prepare(&fabric_sim, NODES, "plain", seed);
+		uint64_t usual = hash_of_play(40);
+		prepare(&fabric_sim, NODES, "plain", seed);
+		w->cluster.core = sched_getcpu();
+		w->cluster.prompt = seed % 3;
+		w->manner = MANNER_UNKNOWN;
+		assert_int_equal(hash_of_play(40), usual);
+	}
+}
+
+static void texts_can_move_at_any_time(void **)
+{
+	for (uint64_t seed = 1; seed <= seeds(6); seed++) {
+		prepare(seed == 2 ? &fabric_proc : &fabric_sim, NODES, "plain", seed);
+		w->cluster.network = (struct network){ 2 * NS_PER_MS, .in_order = seed % 2 };
+		w->cluster.arena = &w->texts;
+		w->moves_texts = true;
+		hash_of_play(120);
+	}
+}
+
+/* Sends a message to both twins. Now and then it also cuts, withholds, delays or alters one. */
+static int intercept(void *, int, int dst, const struct envelope *e, struct delivery out[DELIVERIES_MAX])
+{
+	int n = 0, kind = pick(10);
+	struct delivery d = { .body = e->body, .dst = dst, .delay_ns = kind == 0 ? 9 * NS_PER_MS : 0 };
+	if (kind == 1 || kind == 2)
+		d.fate = kind == 1 ? DELIVERY_CUT : DELIVERY_WITHHELD;
+	if (kind == 3) {
+		out[n++] = (struct delivery){ .note = SLICE("alters it") };
+		d.body = SLICE("{\"type\":\"z\",\"hops\":1}");
+		d.alteration = ALTERED_VALUE;
+	}
+	out[n++] = d;
+	d.dst = NODES;
+	out[n] = d;
+	return n + (dst == 0);
+}
+
+static void delay_twin_b(void *, struct delivery both[2])
+{
+	both[1].delay_ns = NS_PER_MS;
+}
+
+static void twins_are_one_node(void **)
+{
+	static const struct interceptor interceptor = { .send = intercept, .twin = 0, .request = delay_twin_b };
+	struct buf traces = BUF_EMPTY;
+	for (uint64_t seed = 1; seed <= golden_seeds(4); seed++) {
+		prepare(&fabric_twins, NODES, "plain", seed);
+		w->cluster.network = (struct network){ 2 * NS_PER_MS, .in_order = seed % 2 };
+		w->cluster.interceptor = &interceptor;
+		buf_printf(&traces, "seed %d: hash %016llx\n", (int)seed, (unsigned long long)hash_of_play(80));
+	}
+	assert_true(IS_SAMPLE || golden_file_matches("models", "fabric_twins", &traces));
+	buf_done(&traces);
+}
+
+static const struct event *any_event(void)
+{
+	const struct event *e;
+	do
+		e = trace_at(w->trace, 1 + (uint64_t)pick(trace_count(w->trace)));
+	while (event_is_accounting(e) || !(lane_is_node(&w->lanes, e->src) || lane_is_node(&w->lanes, e->dst)));
+	return e;
+}
+
+/* In the form that finding_resolve gives it. Its subject is a message's id. */
+static struct finding_data any_finding(void)
+{
+	static const char *const kinds[] = { nullptr, "value", "request", "key" };
+	const struct event *origin = any_event();
+	const char *id = FORMAT("%d", (int)number_in(trace_body(w->trace, origin), "id"));
+	struct finding_data f = { .subject = { PICK(kinds), id, one_in(4) ? 0 : origin->seq, 0 } };
+	uint64_t last = 0;
+	for (int n = 0, tries = pick(FINDING_CLAIMS_MAX); tries-- > 0 && last < UINT64_MAX;) {
+		const struct event *e = any_event();
+		bool is_omission = one_in(6);
+		if (e->seq < last)
+			continue;
+		last = is_omission ? UINT64_MAX : e->seq;
+		f.claims[n++] = (struct finding_claim){ is_omission ? 0 : e->seq, "did it",
+			lane_is_node(&w->lanes, e->src) ? e->src : e->dst, one_in(2), one_in(4) };
+	}
+	return f;
+}
+
+/* Whatever a check cites, the verdict's assertions hold, and its story has the one decisive step that `debug` uses. */
+static void check_explanation(const struct history *history)
+{
+	struct finding_data finding = any_finding();
+	uint64_t evidence[] = { one_in(2) ? any_event()->seq : 0, one_in(2) ? any_event()->seq : 0 };
+	json_t *diagnosed = one_in(3) ? json_pack("[I]", (json_int_t)any_event()->seq) : nullptr;
+	struct failed_run run = { .trace = w->trace, .history = history, .network = &w->cluster.network,
+		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .finding = one_in(8) ? nullptr : &finding,
+		.diagnosed = diagnosed, .nodes = (lane_set)pick(1 << NODES), .is_safety = one_in(2), .is_cost = one_in(8),
+		.t_ns = one_in(2) ? any_event()->t_ns : w->ops->now(w->f), .has_causes = !one_in(4), .is_opaque = one_in(8) };
+	json_t *explanation = explanation_make(&run), *line;
+	struct cited_steps steps = cited_steps_of(explanation, w->trace);
+	size_t i, decisive = 0;
+	json_array_foreach(json_get(explanation, "story"), i, line)
+		decisive += json_is_true(json_get(line, "decisive"));
+	assert_in_range(decisive, 0, 1);
+	for (const struct cited_step *s = steps.at; s < steps.at + steps.n; s++)
+		assert_true(s->node == LANE_NONE || step_receiver(&w->lanes, trace_at(w->trace, s->step)) == s->node);
+	json_decref(explanation);
+	json_decref(diagnosed);
+}
+
+static void any_finding_can_be_explained(void **)
+{
+	for (uint64_t seed = 1; seed <= seeds(6); seed++) {
+		prepare(&fabric_sim, NODES, "plain", seed);
+		struct history *history = history_new(&w->arena);
+		w->cluster.network = (struct network){ .mean_ns = 2 * NS_PER_MS };
+		play(40, false);
+		for (int i = 0; i < 100; i++)
+			check_explanation(history);
+		history_free(history);
+		finish();
+	}
 }
 
 static bool can_trace(void)
@@ -457,6 +665,88 @@ static void the_last_output_comes_before_the_exit(void **)
 
 /* --- what a fabric can do --- */
 
+/* One node that is ready. False if this machine cannot run it. */
+static bool start_one(unsigned where)
+{
+	if (where == OWN_TIME && !can_trace())
+		return false;
+	prepare(where == PROC ? &fabric_proc : &fabric_sim, 1, where == OWN_TIME ? "own" : "", 1);
+	start();
+	while (!w->node[0].is_ready)
+		run_for(10);
+	return true;
+}
+
+/* The node logs a line without a newline, and goes on. At the end of the run, that line comes exactly once. */
+static void an_unfinished_log_line_comes_last(void **)
+{
+	for (unsigned where = LOCKSTEP; where <= PROC; where *= 2) {
+		struct event e;
+		int lines = 0;
+		if (!start_one(where))
+			continue;
+		post(0, "\"fail\":\"\"");
+		expect_events(&(struct misbehaviour){ .fail = "", .events = { "apply n1" } }, where);
+		while (w->ops->last_log(w->f, &e)) {
+			assert_true(e.kind == EVENT_LOG && e.src == 0);
+			lines += slice_is(e.text, "last words");
+		}
+		assert_int_equal(lines, 1);
+		finish();
+	}
+}
+
+/* A node in lockstep acts only on its inputs, and one that is down has no process. */
+static void a_signal_reaches_a_running_node(void **)
+{
+	for (unsigned where = LOCKSTEP; where <= PROC; where *= 2) {
+		if (!start_one(where))
+			continue;
+		w->ops->signal(w->f, 0, SIGUSR1);
+		post(0, "\"hops\":0");
+		const char *effect = where == LOCKSTEP ? "apply n1" : "(1010)";
+		expect_events(&(struct misbehaviour){ .fail = "", .events = { effect } }, where);
+		assert_int_equal(w->ops->pid(w->f, 0) != 0, where == LOCKSTEP);
+		w->ops->signal(w->f, 0, SIGUSR1);
+		finish();
+	}
+}
+
+static void a_descriptor_wakes_proc(void **)
+{
+	struct event e;
+	int ends[2];
+	start_one(PROC);
+	assert_true(pipe(ends) == 0 && write(ends[1], "", 1) == 1);
+	w->ops->wake_on(w->f, ends[0]);
+	int64_t until_ns = w->ops->now(w->f) + LONG_MS * NS_PER_MS;
+	while (w->ops->next(w->f, until_ns, &e, NO_ERROR) != 0)
+		continue;
+	assert_true(w->ops->now(w->f) < until_ns);
+	close(ends[0]);
+	close(ends[1]);
+	finish();
+}
+
+/* Whatever the way of running, a node that cannot be started is an error, and leaves nothing behind. */
+static void a_missing_program_is_an_error(void **)
+{
+	for (unsigned where = LOCKSTEP; where <= PROC; where *= 2) {
+		struct err e = {};
+		if (!start_one(where))
+			continue;
+		inject("kill n1");
+		program[0] = '?';
+		int rc = w->ops->fault(w->f, &(struct fault){ .kind = FAULT_START, .from = lane_bit(0) }, &e);
+		program[0] = '/';
+		assert_true(rc == -1 && *e.text && !w->ops->pid(w->f, 0));
+		inject("start n1");
+		while (!w->node[0].is_ready)
+			run_for(10);
+		finish();
+	}
+}
+
 /* Of two files from one step, a crash can undo the second, but only if the node is watched and down. */
 static void a_crash_can_tear_a_step(void **)
 {
@@ -533,6 +823,10 @@ int main(int argc, char **argv)
 		cmocka_unit_test(a_backlog_arrives_whole), cmocka_unit_test(misbehaviour_is_an_event),
 		cmocka_unit_test(the_last_output_comes_before_the_exit), cmocka_unit_test(a_crash_can_tear_a_step),
 		cmocka_unit_test(a_server_node_names_its_needs), cmocka_unit_test(each_fault_is_possible_or_refused),
+		cmocka_unit_test(the_way_of_running_does_not_matter), cmocka_unit_test(texts_can_move_at_any_time),
+		cmocka_unit_test(twins_are_one_node), cmocka_unit_test(an_unfinished_log_line_comes_last),
+		cmocka_unit_test(a_signal_reaches_a_running_node), cmocka_unit_test(a_descriptor_wakes_proc),
+		cmocka_unit_test(a_missing_program_is_an_error), cmocka_unit_test(any_finding_can_be_explained),
 	};
 	if (argc == 3 && strcmp(argv[1], "node") == 0)
 		node_main(argv[2]);

@@ -182,7 +182,8 @@ static void start(const struct fabric_ops *ops, struct cluster c)
 		.cwd = ".", .data_root = FORMAT("%s/work", model_folder), .seed = 1, .core = -1,
 		.network.mean_ns = 5 * NS_PER_MS, .marker = FORMAT("model-%d", getpid()),
 		.init_limit_ns = LONG_S * NS_PER_S, .step_limit_ns = LONG_S * NS_PER_S, .type_of = intern, .type_ctx = w.trace,
-		.config = c.config, .has_hosts = c.has_hosts, .listen_port = c.listen_port, .forwards_ports = c.forwards_ports };
+		.config = c.config, .has_hosts = c.has_hosts, .listen_port = c.listen_port,
+		.forwards_ports = c.forwards_ports };
 	assert_non_null(w.f = ops->open(&w.cluster, NO_ERROR));
 	for (int i = 0; i < NODES; i++)
 		assert_int_equal(ops->start(w.f, i, NO_ERROR), 0);
@@ -229,8 +230,8 @@ static void play(const char *script)
 			inject(step);
 	run_for(2'000'000);
 	for (int i = 0; i < SENDERS; i++)
-		buf_printf(&transcript, "  n%d: %d numbers by TCP, %d by UDP; %d packets sent, %d received, %d dropped\n", i + 1,
-			w.tcp[i], w.udp[i], w.events[i][EVENT_SEND], w.events[i][EVENT_RECV], w.events[i][EVENT_DROP]);
+		buf_printf(&transcript, "  n%d: %d numbers by TCP, %d by UDP; %d packets sent, %d received, %d dropped\n",
+			i + 1, w.tcp[i], w.udp[i], w.events[i][EVENT_SEND], w.events[i][EVENT_RECV], w.events[i][EVENT_DROP]);
 	finish();
 }
 

@@ -1,5 +1,6 @@
 /* `dlab reset` and `dlab clean` on random folders: what must stay stays, byte for byte, and the rest goes. */
 #include <dirent.h>
+#include <errno.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -39,6 +40,17 @@ int __wrap_docker_sweep(struct docker *d, bool dry, struct docker_swept *n, stru
 	engine.was_dry = dry;
 	n->networks = engine.leftovers;
 	return engine.fails ? err_set(e, "the engine failed") : 0;
+}
+
+static int renames_left = -1; /* until one fails */
+
+typeof(rename) __wrap_rename, __real_rename;
+int __wrap_rename(const char *from, const char *to)
+{
+	if (renames_left-- != 0)
+		return __real_rename(from, to);
+	errno = EIO;
+	return -1;
 }
 
 /* --- reset --- */
@@ -177,6 +189,62 @@ static void reset_loses_nothing(void **)
 	}
 }
 
+/* Each rename fails in turn. A reset that says it succeeded has, and after any other, the next one keeps all the code
+ * together. */
+static void a_failed_reset_can_be_repeated(void **)
+{
+	for (int shape = 0; shape < 2; shape++)
+		for (int failing = 0, left = -1; left < 0; failing++) {
+			int status;
+			new_workspace("echo/echo.py");
+			if (shape == 0) {
+				put_file("echo/echo.py", "my code");
+				put_file("echo/lib/a.py", "more code");
+			} else {
+				assert_int_equal(symlink("elsewhere", "echo"), 0);
+			}
+			const char *before = listing("echo", "");
+			renames_left = failing;
+			const char *said = run_line(cmd_reset.run, "reset echo", &status);
+			left = renames_left;
+			renames_left = -1;
+			assert_contains(said, strerror(EIO), status != 0);
+			assert_contains(said, "Restored", status == 0);
+			assert_true(left < 0 || status == 0);
+			if (status != 0)
+				run_line(cmd_reset.run, "reset echo", &status);
+			assert_true(status == 0 && file_exists("echo/echo.py") && !file_exists(".dlab/starter"));
+			assert_contains(listing("echo", ""), " code\n", false);
+			assert_string_equal(listing("echo.old", ""), before);
+			assert_false(file_exists(".dlab/hints.json"));
+		}
+}
+
+/* Each attempt has its own hints. The memory of a newer dlab is left alone. */
+static void hints_follow_their_attempt(void **)
+{
+	static const struct { const char *line, *memory, *expected; } steps[] = {
+		{ "reset echo", "{\"echo\": {\"one\": 2}}", nullptr },
+		{ "reset echo --from echo.old", nullptr, "{\"one\": 2}" },
+		{ "reset echo --from elsewhere", nullptr, "{\"one\": 2}" },
+		{ "reset echo", "{\"_format\": 2, \"echo\": {\"one\": 3}}", "{\"one\": 3}" },
+	};
+	int status;
+	new_workspace("echo/echo.py");
+	put_file("echo/echo.py", "my code");
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		if (steps[i].memory)
+			put_file(".dlab/hints.json", steps[i].memory);
+		run_line(cmd_reset.run, steps[i].line, &status);
+		json_t *memory = json_load_file(".dlab/hints.json", 0, nullptr);
+		char *seen = json_dumps(json_object_get(memory, "echo"), 0);
+		assert_int_equal(status, 0);
+		assert_string_equal(seen ? seen : "", steps[i].expected ? steps[i].expected : "");
+		free(seen);
+		json_decref(memory);
+	}
+}
+
 static void refusals_change_nothing(void **)
 {
 	static const struct { const struct command *command; const char *line, *manifest, *home, *says; } rows[] = {
@@ -190,6 +258,7 @@ static void refusals_change_nothing(void **)
 		{ &cmd_reset, "reset echo", "{", .says = "dlab.json" },
 		{ &cmd_reset, "reset echo", "{\"language\": \"cobol\", \"labs\": {}}", .says = "no starters" },
 		{ &cmd_reset, "reset echo", .home = "elsewhere", .says = "DLAB_HOME" },
+		{ &cmd_reset, "reset echo --from dlab.json", .says = "dlab.json is not one" },
 		{ &cmd_clean, "clean --all echo", .says = "no arguments" },
 		{ &cmd_clean, "clean --all -- x", .says = "no arguments" },
 		{ &cmd_clean, "clean --all --force", .says = "--force" },
@@ -299,7 +368,8 @@ static int start_user(const char *const *paths, pid_t *pid)
 static void clean_once(size_t rarity)
 {
 	const char *paths[ARRAY_LEN(things)];
-	bool all = one_in(2), dry = one_in(3);
+	bool all = one_in(2), asks_for_dry_run = one_in(3), lacks_consent = all && !asks_for_dry_run && one_in(2);
+	bool yes = !lacks_consent && (asks_for_dry_run ? one_in(2) : all), dry = asks_for_dry_run || lacks_consent;
 	int status, lock = -1, runs = 0, progress_files = 0, folders = 0;
 	pid_t user;
 	engine.exists = one_in(2);
@@ -311,8 +381,8 @@ static void clean_once(size_t rarity)
 			lock = folder_wait_for_lock(paths[i]);
 	}
 	int stop = start_user(paths, &user);
-	const char *said =
-		run_line(cmd_clean.run, FORMAT("clean%s%s", all ? " --all --yes" : "", dry ? " -n" : ""), &status);
+	const char *line = FORMAT("clean%s%s%s", all ? " --all" : "", yes ? " --yes" : "", asks_for_dry_run ? " -n" : "");
+	const char *said = run_line(cmd_clean.run, line, &status);
 	const char *verb = dry ? "Would remove" : "Removed";
 	close(stop);
 	close(lock);
@@ -333,6 +403,7 @@ static void clean_once(size_t rarity)
 	assert_contains(said, "the engine failed", engine.fails);
 	assert_contains(said, "Nothing to clean", !any && !engine.fails);
 	assert_contains(said, "Nothing was removed", dry && (any || engine.fails));
+	assert_contains(said, "add --yes", lacks_consent && (any || engine.fails));
 	assert_int_equal(status != 0, engine.fails);
 	assert_true(!engine.is_open && (!engine.exists || engine.was_dry == dry));
 }
@@ -353,6 +424,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reset_loses_nothing), cmocka_unit_test(refusals_change_nothing),
+		cmocka_unit_test(a_failed_reset_can_be_repeated), cmocka_unit_test(hints_follow_their_attempt),
 		cmocka_unit_test(clean_removes_only_what_runs_leave),
 	};
 	return cmocka_run_group_tests(tests, model_setup, model_teardown);

@@ -1,20 +1,28 @@
 /* Random terms through `dlab grade`, with downloads from each platform, and inputs that are often wrong or incomplete.
- * Each run must keep the properties in check_run. A golden file has its scores and holds, but none of its wording.
+ * Each run must keep the properties in check_run. A golden file has its scores and holds, and hashes of the
+ * figures in all that it writes, but none of its wording.
  *
  * No node runs: the grader starts this program in place of `dlab test`, and a submission's command names its result. */
+#include <ctype.h>
+#include <execinfo.h>
+#include <sqlite3.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <time.h>
 
 #include "golden.h"
 #include "model.h"
 
+#include "base/compare.h"
+#include "base/file_list.h"
 #include "cli/command/cmd.h"
+#include "fabric/machine_delay.h"
 #include "grade/intake/starter_kit.h"
 #include "grade/score/look.h"
 
 extern const struct command cmd_grade;
 
-enum { STUDENTS = 4, LABS = 2, TERMS = 12, RUNS = 12 };
+enum { STUDENTS = 4, LABS = 2, TERMS = 14, RUNS = 12 };
 enum platform { GRADESCOPE, CANVAS, MOODLE, FOLDERS, PLATFORMS };
 
 static const char *const logins[STUDENTS] = { "ada", "bob", "cyd", "dee" };
@@ -26,6 +34,7 @@ static struct term {
 	int lab, downloads, serial;
 	int hours[LABS][STUDENTS]; /* of the last submission, after the due date; 0: none */
 	const char *last_download[LABS];
+	const char *hold; /* the code that the last run offered to confirm; or NULL */
 } term;
 
 static struct buf transcript;
@@ -45,6 +54,59 @@ int __wrap_look_learn(struct gradebook *, const char *, struct references *, str
 	return 0;
 }
 
+/* While `is_armed`, the first statement fails whose stack has a call that no earlier failure has passed through. */
+static struct failures {
+	bool is_armed;
+	char sql[200]; /* that failed last */
+	void *calls[4096];
+	size_t calls_n;
+} *failures; /* shared with the processes that grade */
+
+static bool has_new_call(void)
+{
+	void *stack[64];
+	size_t before = failures->calls_n;
+	for (int depth = backtrace(stack, ARRAY_LEN(stack)); depth-- > 0;) {
+		size_t i = 0;
+		while (i < failures->calls_n && failures->calls[i] != stack[depth])
+			i++;
+		assert(i < ARRAY_LEN(failures->calls));
+		failures->calls[i] = stack[depth];
+		failures->calls_n += i == failures->calls_n;
+	}
+	return failures->calls_n > before;
+}
+
+typeof(sqlite3_step) __wrap_sqlite3_step, __real_sqlite3_step;
+int __wrap_sqlite3_step(sqlite3_stmt *q)
+{
+	if (!q || !failures->is_armed || !has_new_call())
+		return __real_sqlite3_step(q);
+	failures->is_armed = false;
+	snprintf(failures->sql, sizeof failures->sql, "%s", sqlite3_sql(q));
+	return SQLITE_IOERR;
+}
+
+/* The members of a failed run's report, by the submission's result. */
+static const char *failure_of(const char *result)
+{
+	static const char *const rows[][2] = {
+		{ "unsafe", "\"kind\": \"safety\", \"seen\": \"1 and 2\", \"expected\": \"3\", \"notices\": [\"4\", \"5\"]" },
+		{ "hangs", "\"timed_out\": true, \"seen\": \"silent for 10 s\"" },
+		{ "spins", "\"cpu_ns\": 50000000000, \"virtual_ns\": 2000000000" },
+		{ "stops", "\"start_failed\": true, \"stderr\": \"exit 7\"" },
+		{ "lacks", "\"stderr\": \"ModuleNotFoundError: No module named 'numpy'\"" },
+		{ "undecided", "\"verdict\": \"unknown\"" },
+		{ "starves", "\"verdict\": \"unknown\", \"rule\": \"" RULE_MACHINE_TOO_SLOW "\"" },
+		{ "sleeps", "\"verdict\": \"unknown\", \"rule\": \"" RULE_INTERRUPTED "\"" },
+		{ "crawls", "\"verdict\": \"unknown\", \"timed_out\": true, \"rule\": \"" RULE_NODES_TOO_SLOW "\"" },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
+		if (strcmp(result, rows[i][0]) == 0)
+			return rows[i][1];
+	return "\"kind\": \"liveness\"";
+}
+
 static int fake_test(int argc, char **argv)
 {
 	const char *report = NULL, *test = NULL, *result = argv[argc - 1];
@@ -54,11 +116,11 @@ static int fake_test(int argc, char **argv)
 	}
 	if (!report || !test)
 		return 0;
-	bool passes = strcmp(result, "right") == 0 || (strcmp(test, "one") == 0 && strcmp(result, "wrong") != 0);
+	bool passes = strcmp(result, "right") == 0 || (strcmp(test, "one") == 0 && !word_in(result, "wrong stops hangs"));
 	FILE *to = fopen(report, "w");
 	fprintf(to, "{\"fabric\": \"sim\", \"tests\": [{\"runs\": [{\"verdict\": \"%s\", \"rule\": \"%s\", "
-		"\"kind\": \"%s\"}]}]}",
-		passes ? "passed" : "failed", passes ? "" : "a rule", strcmp(result, "unsafe") == 0 ? "safety" : "liveness");
+		"\"seed\": 1, %s}]}]}", passes ? "passed" : "failed", passes ? "" : "a rule",
+		passes ? "\"events\": 9" : failure_of(result));
 	fclose(to);
 	return !passes;
 }
@@ -188,11 +250,13 @@ static const char *submitter(int s)
 static void write_work(const char *prefix)
 {
 	static const char *const results[] = { "right", "right", "right", "half", "unsafe", "wrong" };
+	static const char *const rare[] = { "hangs", "spins", "stops", "lacks", "undecided", "starves", "sleeps",
+		"crawls" };
 	if (one_in(12))
 		put_file(FORMAT("%snotes.txt", prefix), "no code");
 	else
 		put_file(FORMAT("%sdlab.json", prefix), FORMAT("{\"labs\": {\"echo\": {\"run\": [\"true\", \"%s\"]}}}",
-			PICK(results)));
+			one_in(7) ? PICK(rare) : PICK(results)));
 }
 
 static const char *download(void)
@@ -214,6 +278,20 @@ static const char *download(void)
 	return term.last_download[term.lab] = FORMAT(" %s", folder);
 }
 
+static const char *any_login(void)
+{
+	const char *login = PICK(logins);
+	return FORMAT("%s%s", login, term.platform == FOLDERS ? "" : "@example.org");
+}
+
+static const char *about_a_student(void)
+{
+	const char *student = any_login();
+	if (one_in(2))
+		return FORMAT(" --history %s", student);
+	return one_in(2) ? FORMAT(" --join %s,%s", student, any_login()) : FORMAT(" --remove %s --yes", student);
+}
+
 static const char *next_arguments(int run)
 {
 	static const char *const rare[] = { " --yes", " --yes", " --forget times", " --forget roster", " --dry-run",
@@ -225,6 +303,10 @@ static const char *next_arguments(int run)
 		all = FORMAT("%s --confirm unknown-time", all);
 	if (kind > 2 && one_in(8))
 		return FORMAT(" --undo %d", 1 + pick((size_t)run));
+	if (kind > 2 && term.hold && one_in(2))
+		return FORMAT(" --confirm %s%s", term.hold, one_in(3) ? FORMAT(":%s", any_login()) : "");
+	if (kind > 2 && one_in(6))
+		return about_a_student();
 	if (one_in(kind < 2 && term.platform == MOODLE ? 1 : kind < 2 ? 2 : 5))
 		all = FORMAT("%s%s", all, roster());
 	if (term.has_course && one_in(5))
@@ -279,6 +361,46 @@ static const char *cells_from(const char *row, int column)
 	return FORMAT("%.*s", (int)strcspn(row, "\n"), row);
 }
 
+/* Its numbers, students and options, line by line. Today's date and time are left out, as are hashes and versions. */
+static const char *figures_of(const char *text)
+{
+	struct buf b = BUF_EMPTY;
+	while (*text) {
+		size_t n = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:");
+		const char *word = FORMAT("%.*s", (int)n, text);
+		size_t digits = strspn(word, "0123456789.-:");
+		bool is_today = digits == strlen("2020-03-12") && word[4] == '-' && !starts_with(word, "2020");
+		bool is_number = digits == n && strpbrk(word, "0123456789") && (n < 6 || starts_with(word, "2020-"));
+		bool is_student = word_in(FORMAT("%.*s", (int)strcspn(word, ".:"), word), "ada bob cyd dee");
+		if (is_today)
+			n += strspn(text + n, " 0123456789:");
+		else if (is_number || is_student || starts_with(word, "--"))
+			buf_printf(&b, "%s ", word);
+		else if (*text == '\n')
+			buf_char(&b, '\n');
+		text += n ? n : 1;
+	}
+	const char *figures = FORMAT("%s", buf_cstr(&b));
+	buf_done(&b);
+	return figures;
+}
+
+/* Of the files in the output folder whose paths have this part. */
+static const char *figures_of_files(const char *part)
+{
+	const char *all = "";
+	struct file_list files = file_list_tree(&model_arena, "grades");
+	for (size_t i = 0; i < files.n; i++)
+		if (strstr(files.path[i], part) && !starts_with(files.path[i], "attempts/"))
+			all = FORMAT("%s%s\n", all, figures_of(file_text(FORMAT("grades/%s", files.path[i]))));
+	return all;
+}
+
+static unsigned short_hash(const char *text)
+{
+	return (unsigned)hash_bytes(0, text, strlen(text)) & 0xffff;
+}
+
 /* Each student's scores and slip days, whether Canvas would get them, and how often the output names the student. */
 static void transcribe(const char *arguments, int status, const char *said)
 {
@@ -288,8 +410,11 @@ static void transcribe(const char *arguments, int status, const char *said)
 		first++;
 	buf_printf(&transcript, "%s: status %d, %d warnings, %d commands", arguments, status,
 		occurrences(said, "arning: "), occurrences(said, "dlab grade "));
-	for (const char *c = said; (c = strstr(c, "--confirm ")); c++)
+	term.hold = nullptr;
+	for (const char *c = said; (c = strstr(c, "--confirm ")); c++) {
 		buf_printf(&transcript, " %.*s", (int)strcspn(c + 10, " \n"), c + 10);
+		term.hold = FORMAT("%.*s", (int)strcspn(c + 10, " :\n"), c + 10);
+	}
 	buf_str(&transcript, "\n   ");
 	for (const char *row = strchr(table, '\n'); row && *++row; row = strchr(row, '\n')) {
 		const char *id = FORMAT("%.*s", (int)strcspn(row + 1, "\""), row + 1), *cells = cells_from(row, first);
@@ -299,7 +424,8 @@ static void transcribe(const char *arguments, int status, const char *said)
 	buf_str(&transcript, " |");
 	for (int s = 0; s < STUDENTS; s++)
 		buf_printf(&transcript, " %d", occurrences(said, names[s]) + occurrences(said, logins[s]));
-	buf_char(&transcript, '\n');
+	buf_printf(&transcript, " | output %04x, tables %04x, feedback %04x\n", short_hash(figures_of(said)),
+		short_hash(figures_of_files(".csv")), short_hash(figures_of_files("/results.json")));
 }
 
 static void check_run(const char *arguments)
@@ -319,14 +445,19 @@ static void check_run(const char *arguments)
 	assert_string_equal(file_text("grades/term.csv"), after);
 }
 
+static void begin_term(uint64_t seed)
+{
+	begin_case(seed);
+	enter_new_folder();
+	term = (struct term){ .platform = seed % PLATFORMS, .has_course = seed % 11 != 1 };
+	write_course();
+}
+
 static void random_terms(void **)
 {
 	for (uint64_t seed = 0; seed < seeds(TERMS); seed++) {
-		begin_case(seed);
-		enter_new_folder();
-		term = (struct term){ .platform = seed % PLATFORMS, .has_course = seed % 11 != 1 };
+		begin_term(seed);
 		buf_printf(&transcript, "term %d\n", (int)seed);
-		write_course();
 		for (int run = 0; run < RUNS; run++)
 			check_run(next_arguments(run));
 		if (seed + 1 == TERMS)
@@ -335,10 +466,67 @@ static void random_terms(void **)
 	buf_done(&transcript);
 }
 
+/* --- failing statements --- */
+
+struct effect {
+	int status;
+	const char *said, *tables;
+};
+
+/* Runs a command on a copy of the gradebook in "saved". */
+static struct effect effect_of(const char *arguments)
+{
+	struct effect e;
+	tree_remove("grades", NO_ERROR);
+	assert_int_equal(folder_make("grades", NO_ERROR), 0);
+	if (file_exists("saved"))
+		assert_int_equal(file_copy_new("saved", "grades/grades.db", NO_ERROR), 0);
+	e.said = run_grade(arguments, &e.status);
+	e.tables = figures_of_files(".csv");
+	return e;
+}
+
+/* A run says what it could not do and ends with a failure, or else it writes the usual scores. */
+static void fail_new_statements(const char *arguments)
+{
+	struct effect usual = {};
+	for (;;) {
+		failures->is_armed = true;
+		struct effect got = effect_of(arguments);
+		if (failures->is_armed) {
+			failures->is_armed = false;
+			return;
+		}
+		assert_contains(got.said, " 0 of 0 points", false);
+		if (got.status != EXIT_PASSED && (strstr(got.said, "cannot use") || strstr(got.said, "not graded")))
+			continue;
+		usual = usual.said ? usual : effect_of(arguments);
+		if (got.status != usual.status || strcmp(got.tables, usual.tables) != 0)
+			fail_msg("%s failed unnoticed in%s, with status %d:\n%s", failures->sql, arguments, got.status, got.said);
+	}
+}
+
+static void no_database_error_goes_unnoticed(void **)
+{
+	if (IS_SAMPLE)
+		skip();
+	for (uint64_t seed = 0; seed < seeds(1); seed++) {
+		begin_term(seed);
+		for (int run = 0; run < RUNS / 2; run++) {
+			fail_new_statements(next_arguments(run));
+			if (file_exists("grades/grades.db"))
+				assert_int_equal(rename("grades/grades.db", "saved"), 0);
+		}
+	}
+}
+
 int main(int argc, char **argv)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(random_terms) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(random_terms), cmocka_unit_test(no_database_error_goes_unnoticed),
+	};
 	if (argc > 1)
 		_exit(fake_test(argc, argv));
+	failures = mmap(nullptr, sizeof *failures, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	return cmocka_run_group_tests(tests, model_setup, model_teardown);
 }

@@ -104,7 +104,7 @@ void grade_show_submission(struct grade_progress *p, const char *who)
 	int n = gradebook_list(p->book, who, &a, &g, &ignored), width = show(stdout, "  ", who, " ");
 	double possible, points = grades_sum(g, n, NULL, NULL, &possible);
 	double days, kept = rubric_late_factor(gradebook_rubric(p->book), who, &days);
-	bool graded = problem && !*problem;
+	bool graded = problem && !*problem && n >= 0;
 	printf("%*s", width < NAME_COLUMNS ? NAME_COLUMNS - width : 0, "");
 	if (graded && !p->dry_run)
 		printf("%5.9g of %.9g points for this attempt", grade_round(points), grade_round(possible));
