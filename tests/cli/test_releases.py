@@ -61,6 +61,7 @@ class Third(Second):
 
 class Fourth(Third):
     commit = "c79551a6"
+    due_year = 2027
 
     def test_course_and_lab_folder(self):
         self.work = self.folder / "course"
@@ -68,7 +69,7 @@ class Fourth(Third):
         self.dlab("new ../today --course .")
         for workspace in "student", "today":
             self.work = self.folder / workspace
-            self.assertRegex(self.says("next"), "warm-up.*2027")
+            self.assertRegex(self.says("next"), f"warm-up.*{self.due_year}")
             self.assertIn("0 of 1 test", self.dlab("test shop -t sell-calm", status=1))
 
     def test_a_search_of_another_build_starts_again_and_says_so(self):
@@ -218,6 +219,7 @@ class Twelfth(Programs, Eleventh):
 
 class Thirteenth(Twelfth):
     commit = "c46db12b7"
+    due_year = 2049
 
 
 if __name__ == "__main__":
