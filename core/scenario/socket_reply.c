@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "trace/socket_step.h"
+
 /* The inverse of sock_quote. `at` follows the opening quote. */
 static void unquote(struct buf *b, const char *at, const char *end)
 {
@@ -19,7 +21,7 @@ static void unquote(struct buf *b, const char *at, const char *end)
 
 bool socket_reply_read(struct slice text, struct buf *reply)
 {
-	const struct slice whole = SLICE(SOCKET_WHOLE_REPLY), verb = SLICE(" received ");
+	const struct slice whole = SLICE(SOCKET_WHOLE_REPLY), verb = SLICE(" " STEP_RECEIVED);
 	if (text.n >= whole.n && memcmp(text.s, whole.s, whole.n) == 0) {
 		reply->n = 0;
 		buf_slice(reply, (struct slice){ text.s + whole.n, text.n - whole.n });

@@ -8,11 +8,13 @@
  *   R4 No client waits for another, and none can end the node.
  * The node is a black box: what is judged came over a connection, or is its exit status or its number of open files. */
 #include "claims.h"
+#include "compare.h"
 #include "kit.h"
 #include "live_check.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
+#include "socket_step.h"
 #include "sockets.h"
 
 #include <errno.h>
@@ -821,17 +823,17 @@ static void watch_typed_lines(struct play *p, const struct event *e)
 	struct typed_line *line = PLAY_STATE(p, struct typed_line);
 	if (e->kind != EVENT_SOCK || !e->arg)
 		return;
-	if (!memchr(e->text.s, '"', e->text.n) && memmem(e->text.s, e->text.n, " connected", strlen(" connected")))
+	if (!memchr(e->text.s, '"', e->text.n) && slice_find(e->text, " " STEP_CONNECTED))
 		*line = (struct typed_line){ .connection = e->arg };
 	if (e->arg != line->connection)
 		return;
-	if (quoted_after(e, " sent ").s)
+	if (quoted_after(e, " " STEP_SENT).s)
 		*line = (struct typed_line){ line->sent ? 0 : e->arg, e };
-	struct slice got = quoted_after(e, " received ");
+	struct slice got = quoted_after(e, " " STEP_RECEIVED);
 	if (!got.s || !line->sent)
 		return;
 	line->connection = 0;
-	struct slice sent = quoted_after(line->sent, " sent ");
+	struct slice sent = quoted_after(line->sent, " " STEP_SENT);
 	if (got.n > sent.n || memcmp(got.s, sent.s, got.n) != 0)
 		FAIL(p, .rule = "integrity: a line is echoed unchanged", .lesson_rule = RULE_BINARY_SAFETY,
 			.kind = FINDING_SAFETY, .expected = play_text(p, "\"%.*s\" is echoed", SLICE_ARG(sent)),

@@ -4,6 +4,7 @@
 #include "compare.h"
 #include "parts/pictures.h"
 #include "slice_split.h"
+#include "socket_step.h"
 
 static void put(const struct observation *o, struct chart_column *c, const char *row, int look, const char *text)
 {
@@ -36,8 +37,8 @@ static void step(const struct observation *o)
 	if (o->event->kind != EVENT_SOCK || o->event->arg <= 0 || name.n == text.n)
 		return;
 	text = (struct slice){ text.s + name.n + 1, text.n - name.n - 1 };
-	bool sent = slice_take_prefix(&text, "sent "), received = !sent && slice_take_prefix(&text, "received ");
-	bool half_close = slice_is(text, "shut down its sending side"), eof = slice_ends_with(text, "reached end of file");
+	bool sent = slice_take_prefix(&text, STEP_SENT), received = !sent && slice_take_prefix(&text, STEP_RECEIVED);
+	bool half_close = slice_is(text, STEP_HALF_CLOSED), eof = slice_ends_with(text, STEP_END_OF_FILE);
 	struct chart_column *c = picture_column(o, 0, chart_text_of(name).s, 0);
 	if (!c)
 		return;
@@ -55,7 +56,7 @@ static void step(const struct observation *o)
 		put(o, c, "last received", look, chart_text_of(text).s);
 	if (eof && silent)
 		put(o, c, "last received", CHART_ORANGE, "no reply");
-	if (slice_take_prefix(&text, "could not connect: "))
+	if (slice_take_prefix(&text, STEP_NOT_CONNECTED))
 		put(o, c, "last received", CHART_ORANGE, chart_text_of(text).s);
 	if (eof || (!sent && !received))
 		put(o, c, "last other step", CHART_TAN, eof ? "server closed" : chart_text_of(text).s);
@@ -73,7 +74,7 @@ static void step(const struct observation *o)
 		picture_point(o, client, o->node, CHART_TAN, silent ? "end of file, no reply" : "end of file");
 	if (sent)
 		draw_framing(o, name, text);
-	else if (half_close || eof || slice_ends_with(text, " the connection"))
+	else if (half_close || eof || slice_ends_with(text, STEP_CONNECTION_ENDED))
 		picture_end_bar(o, (uint64_t)o->event->arg, half_close ? "ends at end of file" : "");
 }
 

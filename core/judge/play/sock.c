@@ -12,6 +12,7 @@
 
 #include "base/array.h"
 #include "net/net.h"
+#include "trace/socket_step.h"
 #include "kit.h"
 #include "play.h"
 
@@ -403,9 +404,9 @@ static struct sock *connect_one(struct play *p, int node, int receive_buffer)
 	if (!play_sock_wait(p, is_decided, s, SOCK_CONNECT_MS))
 		sock_break(s, ETIMEDOUT);
 	if (s->state == SOCK_BROKEN)
-		tell(p, s, "could not connect: %s", strerror(s->error));
+		tell(p, s, STEP_NOT_CONNECTED "%s", strerror(s->error));
 	else
-		tell(p, s, "connected%s", s->held ? " and is not reading yet" : "");
+		tell(p, s, STEP_CONNECTED "%s", s->held ? " and is not reading yet" : "");
 	return s;
 }
 
@@ -476,7 +477,7 @@ static void tell_sent(struct play *p, struct sock *s, struct slice bytes, const 
 		return;
 	struct buf b = BUF_EMPTY;
 	sock_quote(&b, bytes);
-	tell(p, s, "sent %zu byte%s%s: %s", bytes.n, bytes.n == 1 ? "" : "s", how, keep(p, &b));
+	tell(p, s, STEP_SENT "%zu byte%s%s: %s", bytes.n, bytes.n == 1 ? "" : "s", how, keep(p, &b));
 }
 
 void play_sock_send(struct play *p, struct sock *s, struct slice bytes)
@@ -590,16 +591,16 @@ static void tell_received(struct play *p, struct sock *s, int64_t idle_ms)
 	struct buf b = BUF_EMPTY;
 	struct slice got = sock_got(s);
 	if (got.n > 0) {
-		buf_printf(&b, "received %zu byte%s: ", got.n, got.n == 1 ? "" : "s");
+		buf_printf(&b, STEP_RECEIVED "%zu byte%s: ", got.n, got.n == 1 ? "" : "s");
 		sock_quote(&b, got);
 	}
 	const char *sep = got.n > 0 ? ", then " : "";
 	if (s->state == SOCK_EOF)
-		buf_printf(&b, "%sreached end of file", sep);
+		buf_printf(&b, "%s" STEP_END_OF_FILE, sep);
 	else if (s->state == SOCK_BROKEN)
 		buf_printf(&b, "%slost the connection: %s", sep, strerror(s->error));
 	else if (got.n == 0)
-		buf_printf(&b, "received nothing for %s", say_duration_ms(p, idle_ms));
+		buf_printf(&b, STEP_RECEIVED "nothing for %s", say_duration_ms(p, idle_ms));
 	tell(p, s, "%s", keep(p, &b));
 }
 
@@ -649,7 +650,7 @@ void play_sock_half_close(struct play *p, struct sock *s)
 {
 	s->fin_asked = true;
 	sock_push(s);
-	tell(p, s, "%s", s->fin_sent ? "shut down its sending side" :
+	tell(p, s, "%s", s->fin_sent ? STEP_HALF_CLOSED :
 		"will shut down its sending side after sending everything");
 }
 
@@ -680,7 +681,7 @@ void play_sock_reset(struct play *p, struct sock *s)
 	else
 		setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
 	sock_shut(s);
-	tell(p, s, "reset the connection");
+	tell(p, s, "reset" STEP_CONNECTION_ENDED);
 }
 
 void play_sock_close(struct play *p, struct sock *s)
@@ -688,7 +689,7 @@ void play_sock_close(struct play *p, struct sock *s)
 	if (s->fd < 0)
 		return;
 	sock_shut(s);
-	tell(p, s, "closed the connection");
+	tell(p, s, "closed" STEP_CONNECTION_ENDED);
 }
 
 /* --- looking --- */
