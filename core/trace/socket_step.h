@@ -4,6 +4,8 @@
 #ifndef DLAB_SOCKET_STEP_H
 #define DLAB_SOCKET_STEP_H
 
+#include "base/base.h"
+
 /* These begin a step. */
 #define STEP_CONNECTED "connected"
 #define STEP_NOT_CONNECTED "could not connect: "
