@@ -125,6 +125,7 @@ class Tiers(unittest.TestCase):
 
     def test_every_lab_and_node_is_checked(self):
         labs = {lab["id"] for lab in json.loads(dlab("list --json").stdout)["labs"]}
+
         def checked(tier, depth):
             return {lab for suite, lab in work(tier()) if suite.startswith(f"labs/check-labs.py {depth}")}
         self.assertEqual(checked(tiers.commit, "--correct") | checked(tiers.commit, "--c-reference"), labs)
