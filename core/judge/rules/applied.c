@@ -12,7 +12,6 @@
 enum { COMMAND_SHOWN = 40, REPORT_SHOWN = 200, UNTOLD_MOST = 1000 };
 
 struct applied_command {
-	struct applied_command *next;
 	struct slice text;
 	uint64_t call_seq, refused_seq, applied_seq; /* 0: not so */
 	int64_t hidden;          /* who refused it had just taken over a snapshot up to there; 0: not so */
@@ -158,15 +157,6 @@ static const char *command_text(struct play *p, struct slice c)
 		c.n > COMMAND_SHOWN ? "..." : "");
 }
 
-/* The place of a command in its list: a pointer to NULL when nobody has proposed it. */
-static struct applied_command **command_at(struct applied *a, struct slice text)
-{
-	struct applied_command **c = &a->command[hash_bytes(0, text.s, text.n) % ARRAY_LEN(a->command)];
-	while (*c && !slice_eq((*c)->text, text))
-		c = &(*c)->next;
-	return c;
-}
-
 static bool is_type(const struct play *p, const struct event *e, const char *type)
 {
 	return e->type && slice_is(trace_type_name(play_trace(p), e->type), type);
@@ -178,14 +168,15 @@ static void take_request(struct applied *a, struct play *p, const struct event *
 	struct slice text = report_text(p, e->text, "command");
 	if (!exchange || !text.s)
 		return; /* garbage */
-	struct applied_command **c = command_at(a, text);
-	if (!*c) {
-		*c = arena_zero(play_arena(p), sizeof **c);
-		**c = (struct applied_command){ .text = text, .call_seq = e->seq };
+	a->commands.arena = play_arena(p);
+	struct applied_command *c = hash_table_item(&a->commands, text);
+	if (!c) {
+		c = hash_table_value(&a->commands, text)->item = arena_alloc(play_arena(p), sizeof *c);
+		*c = (struct applied_command){ .text = text, .call_seq = e->seq };
 	}
 	int client = e->src - lane_client(play_lanes(p), 0);
-	(*c)->requests++;
-	a->asked[client].command = *c;
+	c->requests++;
+	a->asked[client].command = c;
 	a->asked[client].exchange = exchange;
 }
 
@@ -312,7 +303,7 @@ static const char *short_command(struct play *p, struct slice command)
 
 static void take_command(struct applied *a, struct play *p, const struct event *e, const struct report *r)
 {
-	struct applied_command *c = *command_at(a, r->command);
+	struct applied_command *c = hash_table_item(&a->commands, r->command);
 	if (!c)
 		FAIL_AS(p, &invented, .at = { e->seq }, .n = { r->index }, .text = { command_text(p, r->command) });
 	if (c->index == r->index)
@@ -435,7 +426,7 @@ static void need_word(struct applied *a, struct play *p, const struct event *e, 
 {
 	while (index > 0 && !a->entry[index].command.s)
 		index--;
-	const struct applied_command *c = index > 0 ? *command_at(a, a->entry[index].command) : NULL;
+	const struct applied_command *c = index > 0 ? hash_table_item(&a->commands, a->entry[index].command) : NULL;
 	uint64_t asked = c && c->requests == 1 ? c->call_seq : 0;
 	if (asked && !was_known(p, asked, e->seq, PAST_POSSIBLE))
 		need_way(p, asked, e->seq, play_text(p, "the command %s", command_text(p, a->entry[index].command)));

@@ -9,6 +9,7 @@
 #ifndef DLAB_APPLIED_H
 #define DLAB_APPLIED_H
 
+#include "base/hash_table.h"
 #include "judge/lab/lab.h"
 
 /* What stands at an index, as the first node that applied it says. */
@@ -31,7 +32,7 @@ struct applied {
 	struct applied_entry *entry; /* [1..entries] have been applied by somebody */
 	int64_t entries;
 	size_t cap;
-	struct applied_command *command[1024]; /* what was proposed, by hash */
+	struct hash_table commands; /* what was proposed: from its text to its struct applied_command */
 	struct { struct applied_command *command; uint32_t exchange; } asked[CLIENTS_MAX]; /* each client's last propose */
 	struct applied_node node[NODES_MAX];
 	bool may_lack_reports;       /* a node may have crashed inside a handler, after a save and before its reports */
