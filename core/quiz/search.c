@@ -2,9 +2,12 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
+#include "base/sort_order.h"
 #include "course/course_view.h"
 #include "runner/reruns/shrink.h"
+#include "trace/loops.h"
 
 enum { STORM_SEEDS = 8, TURN_COST = 2000, HANG_COST = 10000, OTHER_FAILURES_MAX = 2, SPARE_EVENTS = 10000 };
 /* A change needs RANK_MIN to be tried at all, and loses its turns when it has sunk to RANK_LAST. */
@@ -108,8 +111,7 @@ static void observe(void *ctx, const struct trace *trace, const struct history *
 	struct question_search *s = o->finder->s;
 	struct baseline *b = o->baseline;
 	int starts = 0;
-	for (uint64_t seq = 1; seq <= trace_count(trace); seq++) {
-		const struct event *e = trace_at(trace, seq);
+	FOR_TRACE(e, trace, 1) {
 		int64_t number;
 		starts += e->kind == EVENT_START;
 		o->follows_fault |= is_fault(trace, e) && (b || e->t_ns <= o->job.result.t_ns);
@@ -170,17 +172,11 @@ static void add_baseline(struct finder *f, const struct test *test, uint64_t see
 	result_done(&o.job.result);
 	if (verdict == VERDICT_FAIL && !s->request->skips_failed_tests)
 		s->quiz->failed_test = test->id;
-	if (verdict == VERDICT_PASS) {
-		f->run = arena_room(&s->quiz->arena, f->run, f->runs, &f->runs_cap, sizeof b);
-		f->run[f->runs++] = b;
-	}
+	if (verdict == VERDICT_PASS)
+		ARENA_APPEND(&s->quiz->arena, f->run, f->runs, f->runs_cap, b);
 }
 
-static int compare_costs(const void *a, const void *b)
-{
-	const struct baseline *x = a, *y = b;
-	return x->cost != y->cost ? (x->cost > y->cost) - (x->cost < y->cost) : (int)x->number - (int)y->number;
-}
+DEFINE_ORDER(compare_costs, struct baseline, .cost, .number)
 
 static void run_baselines(struct finder *f)
 {

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "base/file_list.h"
 #include "base/files.h"
@@ -174,8 +175,7 @@ static void add_file(struct arena *a, struct source_files *all, const char *copy
 		for (size_t i = 1; i <= text.n; i++)
 			if (i == text.n || text.s[i - 1] == '\n')
 				f.start[++f.lines] = i;
-		all->file = arena_room(a, all->file, all->n, &all->cap, sizeof f);
-		all->file[all->n++] = f;
+		ARENA_APPEND(a, all->file, all->n, all->cap, f);
 	}
 	buf_done(&text);
 }

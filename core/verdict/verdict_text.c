@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "base/buf_take.h"
 #include "base/compare.h"
 #include "trace/phase_log.h"
 #include "advice.h"
@@ -45,9 +46,7 @@ struct page {
 
 static const char *take(struct page *p, struct buf *b)
 {
-	const char *text = arena_printf(&p->arena, "%s", buf_cstr(b));
-	buf_done(b);
-	return text;
+	return buf_take(&p->arena, b).s;
 }
 
 static const char *in_course_words(struct page *p, const char *label, const char *text)

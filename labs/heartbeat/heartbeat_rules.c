@@ -4,6 +4,7 @@
 
 #include "claims.h"
 #include "kit.h"
+#include "loops.h"
 #include "phase.h"
 #include "sight.h"
 #include "wording.h"
@@ -598,11 +599,9 @@ static struct detector_run *check_trace(struct play *p, enum mistake mistake)
 	r->sights = sights_new(p, lanes_all_nodes(play_lanes(p)), 0, 0);
 	r->links = arena_zero(play_arena(p), (size_t)(play_nodes(p) * play_nodes(p)) * sizeof *r->links);
 	read_config(r);
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+	FOR_HISTORY_OPS(op, play_history(p))
 		if (op->status == OP_OK)
 			replies[op->return_seq] = op;
-	}
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		take_event(r, trace_at(t, seq));
 		if (replies[seq] && r->node[replies[seq]->node].ready)

@@ -1,6 +1,7 @@
 /* hotstuff_pacemaker.c - a script (bft.h) in which n4's timer expires. Its older request waits throughout. */
 #include "hotstuff.h"
 
+#include "loops.h"
 #include "scene.h"
 
 #define GUIDE SOURCE_GUIDE ", parts 3 and 4"
@@ -68,11 +69,9 @@ static lane_set receivers_after(struct bft_script *s, const struct event *first,
 {
 	lane_set to = 0;
 	play_for(s->play, ms);
-	for (uint64_t seq = first->seq; seq <= trace_count(play_trace(s->play)); seq++) {
-		const struct event *e = trace_at(play_trace(s->play), seq);
+	FOR_TRACE(e, play_trace(s->play), first->seq)
 		if (bft_is_authored(s->play, e, "new_view") && e->dst != N4 && bft_int(e, "view") == bft_int(first, "view"))
 			to |= lane_bit(e->dst);
-	}
 	return to;
 }
 

@@ -2,6 +2,7 @@
  * block counts as certified as soon as a QC could exist: Byzantine replicas may have signed anything, and the leader
  * that collects the votes need not send its own. */
 #include "hotstuff.h"
+#include "loops.h"
 
 #define VOTED "{a} voted for {x} in view {0} at {@a}"
 #define IN_ITS_VIEW .subject = SUBJECT("view", "{0}", 0)
@@ -275,8 +276,7 @@ static void check_trace(struct play *p, const struct generated *history)
 {
 	struct tree t = { .history = history };
 	add_block(p, &t, HOTSTUFF_GENESIS);
-	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
-		const struct event *e = trace_at(play_trace(p), s);
+	FOR_TRACE(e, play_trace(p), 1) {
 		const struct step *step = generated_step_at(history, e);
 		const char *answered = bft_answered_value(p, e);
 		bool is_vote = bft_is_authored(p, e, "vote");

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "array.h"
 #include "calls.h"
 #include "canon.h"
 #include "claims.h"
@@ -225,8 +226,7 @@ static void read_votes(struct play *p, const struct message *m, struct paxos_pro
 				item };
 		if (v.slot < 0 || v.ballot < 1 || !v.value.s)
 			fail_format(p, m, "each entry of \"accepted\" needs a slot, a positive ballot and a value");
-		promise->votes = arena_room(play_arena(p), promise->votes, promise->votes_n, &cap, sizeof v);
-		promise->votes[promise->votes_n++] = v;
+		ARENA_APPEND(play_arena(p), promise->votes, promise->votes_n, cap, v);
 	}
 	if (promise->votes_n)
 		qsort(promise->votes, promise->votes_n, sizeof *promise->votes, compare_votes);

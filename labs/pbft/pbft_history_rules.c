@@ -5,6 +5,8 @@
  * pre_prepare, and may send commit once all others have. */
 #include "pbft.h"
 
+#include "array.h"
+#include "loops.h"
 #include "parts/bft_generated.h"
 
 #define PAPER "Castro and Liskov (1999), "
@@ -137,8 +139,7 @@ static void read_log(struct log *l, uint64_t since)
 {
 	struct play *p = l->p;
 	l->all = arena_room(play_arena(p), l->all, l->n, &l->cap, sizeof *l->all);
-	for (uint64_t seq = since + 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), since + 1) {
 		enum type type = PRE_PREPARE;
 		if (e->kind != EVENT_SEND || (e->src != N4 && !generated_step_at(l->g, e)))
 			continue;
@@ -150,8 +151,7 @@ static void read_log(struct log *l, uint64_t since)
 			!pbft_is_signed(p, e->src, type_names[type], play_json(p, e->text), bft_string(p, e, "sig")))
 			continue;
 		m.carried = type == NEW_VIEW ? read_new_view(p, e) : NULL;
-		l->all = arena_room(play_arena(p), l->all, l->n, &l->cap, sizeof *l->all);
-		l->all[l->n++] = m;
+		ARENA_APPEND(play_arena(p), l->all, l->n, l->cap, m);
 	}
 }
 
@@ -316,8 +316,7 @@ void pbft_check_history(const struct generated *g, const char *const *digests, u
 	struct log l = { .g = g, .p = g->play, .digests = digests };
 	read_log(&l, since);
 	const struct message *m = l.all;
-	for (uint64_t seq = since + 1; seq <= trace_count(play_trace(l.p)); seq++) {
-		const struct event *e = trace_at(play_trace(l.p), seq);
+	FOR_TRACE(e, play_trace(l.p), since + 1) {
 		if (bft_answered_request(l.p, e))
 			check_reply(&l, e, bft_answered_request(l.p, e));
 		if (m == l.all + l.n || m->event != e)

@@ -1,5 +1,7 @@
 #include "pbft.h"
 
+#include "array.h"
+#include "loops.h"
 #include "need_field.h"
 #include "parts/bft.h"
 #include "scene.h"
@@ -88,8 +90,7 @@ static void add_commit(struct checker *c, const struct event *e, const struct ev
 		others |= lane_bit(c->commits[i].event->src);
 	}
 	commit.may_be_echo = lane_set_count(others) >= bft_quorum(c->p);
-	c->commits = arena_room(play_arena(c->p), c->commits, c->commits_n, &c->commits_cap, sizeof commit);
-	c->commits[c->commits_n++] = commit;
+	ARENA_APPEND(play_arena(c->p), c->commits, c->commits_n, c->commits_cap, commit);
 }
 
 /* A new_view speaks for a quorum. A message of the learner's own may pass on whatever its sender knows. */
@@ -196,8 +197,7 @@ static void add_new_view(struct checker *c, const struct event *e)
 			v.changes = NULL;
 		v.stable = json_get_int(change, "number", 0) > v.stable ? json_get_int(change, "number", 0) : v.stable;
 	}
-	c->new_views = arena_room(play_arena(p), c->new_views, c->new_views_n, &c->new_views_cap, sizeof v);
-	c->new_views[c->new_views_n++] = v;
+	ARENA_APPEND(play_arena(p), c->new_views, c->new_views_n, c->new_views_cap, v);
 }
 
 /* NULL if the new_view leaves the number free, or if replicas may differ on what it means. */
@@ -259,8 +259,7 @@ void pbft_need_view_changes(struct play *p)
 	struct slice previous = SLICE("");
 	if (!play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		if (e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst))
 			note_received(&c, e);
 		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || slice_eq(previous, e->text))

@@ -3,6 +3,7 @@
 #include "shard_kv.h"
 
 #include "parts/raft_suspects.h"
+#include "sort_order.h"
 #include "wording.h"
 
 #include <stdlib.h>
@@ -336,11 +337,7 @@ static void need_owners_in_order(struct play *p, struct execution *s, size_t n)
 	}
 }
 
-static int by_reply(const void *a, const void *b)
-{
-	const struct op *x = ((const struct execution *)a)->request, *y = ((const struct execution *)b)->request;
-	return x->return_seq < y->return_seq ? -1 : x->return_seq > y->return_seq;
-}
+DEFINE_ORDER(by_reply, struct execution, .request->return_seq)
 
 void need_single_owner(struct play *p)
 {

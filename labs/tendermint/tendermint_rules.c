@@ -1,6 +1,8 @@
 /* tendermint_rules.c - checks each vote against the messages sent before it. A message that was sent may have arrived,
  * and a Byzantine validator may have signed anything, so both count in the voter's favor. */
+#include "array.h"
 #include "field.h"
+#include "loops.h"
 #include "model_bounds.h"
 #include "tendermint.h"
 
@@ -344,8 +346,8 @@ static void take_request(struct play *p, struct tallies *ts, const struct event 
 	const char *value = bft_request_value(p, e);
 	if (!value)
 		return;
-	ts->arrivals = arena_room(play_arena(p), ts->arrivals, ts->arrivals_n, &ts->arrivals_cap, sizeof *ts->arrivals);
-	ts->arrivals[ts->arrivals_n++] = (struct arrival){ e, value, may_be_refused(p, e) };
+	ARENA_APPEND(play_arena(p), ts->arrivals, ts->arrivals_n, ts->arrivals_cap,
+		(struct arrival){ e, value, may_be_refused(p, e) });
 }
 
 /* --- the trace --- */
@@ -416,8 +418,7 @@ static void check_trace(struct play *p, const struct generated *history)
 	struct tallies ts = { .history = history };
 	ts.all = arena_room(play_arena(p), ts.all, ts.n, &ts.cap, sizeof *ts.all);
 	ts.arrivals = arena_room(play_arena(p), ts.arrivals, ts.arrivals_n, &ts.arrivals_cap, sizeof *ts.arrivals);
-	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
-		const struct event *e = trace_at(play_trace(p), s);
+	FOR_TRACE(e, play_trace(p), 1) {
 		const struct step *step = generated_step_at(history, e);
 		if (!step)
 			take_event(p, &ts, e);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "buf_take.h"
 #include "scene.h"
 #include "phase.h"
 #include "tracing.h"
@@ -190,8 +191,7 @@ void tracing_send(struct play *p, int depth, const char *traceparent, const char
 	}
 	r->root = draw_job(p, r, NULL, depth, &b);
 	buf_char(&b, '}');
-	struct slice body = arena_copy(play_arena(p), buf_as_slice(&b));
-	buf_done(&b);
+	struct slice body = buf_take(play_arena(p), &b);
 	r->op = play_send_body(p, -1, r->root->node, body, REQUEST_TIMEOUT_MS);
 }
 

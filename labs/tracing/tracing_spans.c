@@ -1,4 +1,5 @@
 /* tracing_spans.c - compares the spans that nodes report, and the critical path, with the messages of the run. */
+#include "buf_take.h"
 #include "tracing.h"
 #include "phase.h"
 #include "wording.h"
@@ -275,9 +276,7 @@ static const char *print_spans(struct play *p, const struct span *spans, int64_t
 				(json_int_t)s->start_ms + offsets[s->node], "end_ms", (json_int_t)s->end_ms + offsets[s->node]));
 	json_print(&b, list);
 	json_decref(list);
-	const char *text = play_text(p, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return text;
+	return buf_take(play_arena(p), &b).s;
 }
 
 /* As JSON, or NULL. */

@@ -1,5 +1,6 @@
 #include "vr.h"
 
+#include "array.h"
 #include "canon.h"
 #include "claims.h"
 #include "field.h"
@@ -63,10 +64,8 @@ static void read_log(struct play *p, struct vr_message *m)
 		return;
 	if (log.s[0] != '[')
 		fail_format(p, m, "log", "a list");
-	for (size_t pos = 0, cap = 0; json_item_next(log, &pos, &entry);) {
-		m->entries = arena_room(play_arena(p), m->entries, (size_t)m->entries_n, &cap, sizeof entry);
-		m->entries[m->entries_n++] = entry;
-	}
+	for (size_t pos = 0, cap = 0; json_item_next(log, &pos, &entry);)
+		ARENA_APPEND(play_arena(p), m->entries, m->entries_n, cap, entry);
 }
 
 static void read_fields(struct play *p, struct vr_message *m)

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "scenario/run_command.h"
 #include "trace/call_origin.h"
 #include "trace/field.h"
@@ -31,8 +32,7 @@ struct query {
 static void add(struct query *q, int node, const char *text, bool is_failure)
 {
 	struct measurement *m = &q->result;
-	m->value = arena_room(q->arena, m->value, m->n, &m->cap, sizeof *m->value);
-	m->value[m->n++] = (struct measured_value){ node, text, is_failure };
+	ARENA_APPEND(q->arena, m->value, m->n, m->cap, (struct measured_value){ node, text, is_failure });
 }
 
 static const char *joined(struct query *q, const char *list, const char *item)

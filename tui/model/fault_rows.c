@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "base/sorted_search.h"
 #include "trace/reachability.h"
@@ -24,11 +25,7 @@ static bool has_row(const struct event *e)
 
 static void append(struct fault_rows *f, const struct event *e)
 {
-	if (f->n == f->cap) {
-		f->cap = f->cap ? 2 * f->cap : 64;
-		f->row = xrealloc(f->row, f->cap * sizeof *f->row);
-	}
-	f->row[f->n++] = (struct fault_row){ (uint32_t)e->seq, NULL };
+	HEAP_APPEND(f->row, f->n, f->cap, (struct fault_row){ (uint32_t)e->seq, NULL });
 	f->instant_ns = e->t_ns;
 	f->listed = 0;
 	f->cuts = false;

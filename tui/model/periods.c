@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/sorted_search.h"
 
 void periods_done(struct periods *p)
@@ -18,11 +19,7 @@ static struct period latest(const struct period_row *row)
 
 static void begin(struct period_row *row, const struct event *e, enum period_kind kind, int32_t detail)
 {
-	if (row->n == row->cap) {
-		row->cap = row->cap ? 2 * row->cap : 16;
-		row->period = xrealloc(row->period, row->cap * sizeof *row->period);
-	}
-	row->period[row->n++] = (struct period){ e->t_ns, (uint32_t)e->seq, detail, (uint8_t)kind };
+	HEAP_APPEND(row->period, row->n, row->cap, (struct period){ e->t_ns, (uint32_t)e->seq, detail, (uint8_t)kind });
 }
 
 static void see_node(struct periods *p, int node, const struct period_inputs *now, const struct event *e)

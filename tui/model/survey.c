@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "export/plot.h"
 #include "scenario/run_command.h"
@@ -42,11 +43,7 @@ void survey_done(struct survey *s)
 
 static void places_add(struct places *p, uint64_t seq)
 {
-	if (p->n == p->cap) {
-		p->cap = p->cap ? p->cap * 2 : 256;
-		p->seq = xrealloc(p->seq, p->cap * sizeof *p->seq);
-	}
-	p->seq[p->n++] = (uint32_t)seq;
+	HEAP_APPEND(p->seq, p->n, p->cap, (uint32_t)seq);
 }
 
 int64_t places_find(const struct places *p, uint64_t seq)
@@ -81,11 +78,8 @@ static void note_call(struct survey *s, const struct lanes *lanes, const struct 
 	int client = e->src - lane_client(lanes, 0);
 	if (client < 0 || client >= CLIENTS_MAX)
 		return;
-	if (s->ops_n == s->ops_cap) {
-		s->ops_cap = s->ops_cap ? s->ops_cap * 2 : 256;
-		s->ops = xrealloc(s->ops, s->ops_cap * sizeof *s->ops);
-	}
-	s->ops[s->ops_n++] = (struct operation){ .call = (uint32_t)e->seq, .client = e->src, .node = e->dst };
+	HEAP_APPEND(s->ops, s->ops_n, s->ops_cap,
+		(struct operation){ .call = (uint32_t)e->seq, .client = e->src, .node = e->dst });
 	s->pending[client] = (uint32_t)s->ops_n;
 	s->refresh_ops += event_origin(e, lanes) == ORIGIN_REFRESH;
 }
@@ -175,11 +169,8 @@ static bool is_mark(const struct event *e)
 
 static void note_mark(struct survey *s, const struct event *e)
 {
-	if (s->marks_n == s->marks_cap) {
-		s->marks_cap = s->marks_cap ? s->marks_cap * 2 : 64;
-		s->marks = xrealloc(s->marks, s->marks_cap * sizeof *s->marks);
-	}
-	s->marks[s->marks_n++] = (struct mark){ (uint32_t)e->seq, e->kind, (uint8_t)e->arg, e->t_ns };
+	HEAP_APPEND(s->marks, s->marks_n, s->marks_cap,
+		(struct mark){ (uint32_t)e->seq, e->kind, (uint8_t)e->arg, e->t_ns });
 }
 
 bool event_is_announcement(const struct event *e)
@@ -217,11 +208,7 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 
 static void keep_key(struct survey *s)
 {
-	if (s->keys_n == s->keys_cap) {
-		s->keys_cap = s->keys_cap ? s->keys_cap * 2 : 16;
-		s->keys = xrealloc(s->keys, s->keys_cap * sizeof *s->keys);
-	}
-	s->keys[s->keys_n++] = s->now;
+	HEAP_APPEND(s->keys, s->keys_n, s->keys_cap, s->now);
 }
 
 static void note(struct survey *s, struct source *source, const struct event *e)

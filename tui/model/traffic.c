@@ -1,6 +1,7 @@
 #include "traffic.h"
 
 #include <ctype.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #include "base/shorten.h"
@@ -156,7 +157,7 @@ static void apply_timer(struct cluster_traffic *t, struct node_traffic *n, const
 	int64_t due_ns;
 	if (n->timers < TRAFFIC_TIMERS)
 		n->timer[n->timers++] = timer;
-	else if (!__builtin_add_overflow(e->t_ns, timer.length_ns, &due_ns) && due_ns > n->untracked_until_ns)
+	else if (!ckd_add(&due_ns, e->t_ns, timer.length_ns) && due_ns > n->untracked_until_ns)
 		n->untracked_until_ns = due_ns;
 }
 

@@ -25,6 +25,7 @@
 #include "trace/byzantine_mark.h"
 #include "trace/event_types.h"
 #include "site.h"
+#include "trace/loops.h"
 
 enum { TESTS_MAX = 1024, TEXT_MAX = 1 << 22, REPLAY_EVENTS = 10000 };
 /* Bits of a set of faults, after those of enum fault_kind. */
@@ -54,8 +55,7 @@ static void note_faults(void *faults, const struct trace *t, const struct histor
 {
 	uint64_t seen = 0, injected = 0;
 	struct fault f[2];
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
+	FOR_TRACE(e, t, 1) {
 		if (event_is_scripting(e) || event_is_probe(e))
 			seen |= BIT(SCRIPTED);
 		else if (e->kind == EVENT_KILL || e->kind == EVENT_PAUSE)

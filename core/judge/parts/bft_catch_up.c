@@ -1,5 +1,6 @@
 #include "bft_catch_up.h"
 
+#include "base/buf_take.h"
 #include "judge/play/faults/swarm.h"
 #include "judge/play/situation.h"
 #include "judge/play/voices.h"
@@ -142,8 +143,7 @@ static struct slice unescaped(struct play *p, struct slice text)
 		return text;
 	struct buf b = BUF_EMPTY;
 	json_print(&b, play_json(p, text));
-	text = arena_copy(play_arena(p), buf_as_slice(&b));
-	buf_done(&b);
+	text = buf_take(play_arena(p), &b);
 	return text;
 }
 

@@ -2,6 +2,7 @@
 
 #include "judge/play/scene.h"
 #include "judge/play/situation.h"
+#include "trace/loops.h"
 
 enum { FIRST_VOTE_MS = 3000, FINISH_MS = 100 };
 
@@ -139,13 +140,12 @@ void bft_need_own_sums(const struct generated *g)
 {
 	struct play *p = g->play;
 	const struct event *replies[GENERATED_REQUESTS + 1] = { 0 };
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
+	FOR_TRACE(e, play_trace(p), 1) {
 		int k = bft_answered_request(p, e);
 		if (k && !replies[k])
 			replies[k] = e;
 		if (k && bft_int(e, "number") != bft_int(replies[k], "number"))
-			FAIL_AFTER(p, g, &executed_twice, .at = { seq, replies[k]->seq }, .text = { bft_value(p, k) },
+			FAIL_AFTER(p, g, &executed_twice, .at = { e->seq, replies[k]->seq }, .text = { bft_value(p, k) },
 				.n = { bft_int(e, "number"), bft_int(replies[k], "number") });
 	}
 	for (int k = 1; k <= GENERATED_REQUESTS; k++) {

@@ -8,6 +8,7 @@
 #include "judge/play/kit.h"
 #include "trace/byzantine_mark.h"
 #include "hint_conditions.h"
+#include "trace/loops.h"
 
 /* --- in a verdict --- */
 
@@ -102,9 +103,8 @@ static bool *mark_first_replies(struct play *p)
 static void collect(struct play *p, struct extra_replies *late, struct extra_replies *repeated)
 {
 	const bool *is_first = mark_first_replies(p);
-	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		const struct event *e = trace_at(p->trace, seq);
-		const struct op *op = e->kind == EVENT_REPLY && !is_first[seq] ? request_of(p, e) : NULL;
+	FOR_TRACE(e, p->trace, 1) {
+		const struct op *op = e->kind == EVENT_REPLY && !is_first[e->seq] ? request_of(p, e) : NULL;
 		if (op && !op->alike && !event_mark(e))
 			note_reply(op->return_seq ? repeated : late, e, op);
 	}

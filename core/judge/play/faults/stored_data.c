@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/compare.h"
 #include "judge/lab/phase.h"
 #include "judge/play/diagnosis/hint_conditions.h"
@@ -80,9 +81,8 @@ static void copy_file(int, const char *name, struct slice text, void *arg)
 	all->bytes += text.n;
 	if (all->bytes > FILE_BYTES_MAX)
 		return;
-	all->at = arena_room(all->arena, all->at, all->n, &all->cap, sizeof *all->at);
-	all->at[all->n++] = (struct saved_file){ all->node, arena_printf(all->arena, "%s", name),
-		arena_copy(all->arena, text) };
+	ARENA_APPEND(all->arena, all->at, all->n, all->cap,
+		(struct saved_file){ all->node, arena_printf(all->arena, "%s", name), arena_copy(all->arena, text) });
 }
 
 static int by_node_and_name(const void *a, const void *b)

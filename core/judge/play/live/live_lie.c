@@ -1,5 +1,6 @@
 #include "live_lie.h"
 
+#include "base/buf_take.h"
 #include "judge/play/scene.h"
 #include "scenario/run_command.h"
 #include "scenario/scenario_syntax.h"
@@ -51,9 +52,7 @@ static struct slice config_with_keys(struct play *p)
 	for (int i = 0; i < play_nodes(p); i++)
 		buf_printf(&b, "%s\"%s\":\"%s\"", i ? "," : "{\"keys\":{", play_node_name(p, i), play_node_name(p, i));
 	buf_str(&b, "}}");
-	struct slice config = arena_copy(play_arena(p), buf_as_slice(&b));
-	buf_done(&b);
-	return config;
+	return buf_take(play_arena(p), &b);
 }
 
 int lie_begin(struct play *p, const struct lab *lab, struct slice rest, struct err *e)
