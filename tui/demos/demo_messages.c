@@ -32,8 +32,10 @@ const struct demo_message_type *demo_messages_of(const struct demo_messages *all
 static void add_message(struct demo_messages *all, const struct event *e, struct slice type, bool flying)
 {
 	size_t i = type_index(all, type);
-	if (i == all->types)
+	if (i == all->types) {
 		HEAP_APPEND(all->type, all->types, all->type_cap, {});
+		buf_slice(&all->type[i].name, type);
+	}
 	struct demo_message_type *t = &all->type[i];
 	HEAP_APPEND(t->message, t->messages, t->messages_cap,
 		(struct demo_message){ e->msg, t->bodies.n, e->text.n, e->src, flying, true });
