@@ -1,5 +1,7 @@
 #include "export_player.h"
 
+#include <stdlib.h>
+
 #include "judge/lab/run_picture.h"
 #include "trace/observer.h"
 
@@ -88,7 +90,9 @@ static void add_forms(struct buf *json, const struct observer *v, const struct l
 		const struct table_form *form = &v->picture->table[i];
 		const struct chart_table *t = &v->chart.table[i];
 		buf_printf(json, "%s[%d", i ? "," : "", form->rows == ROWS_NODE_STATE);
-		add_string(json, form->title ? form->title : "");
+		char *title = picture_table_title(v->picture, i, true);
+		add_string(json, title);
+		free(title);
 		add_string(json, form->title ? form->columns : "");
 		for (int row = 0; row < t->node_rows + t->named_rows; row++)
 			add_string(json, chart_row_name(t, lanes, row));

@@ -49,8 +49,6 @@ struct chart_table {
 	bool dropped; /* a column or row had no room */
 };
 
-#define CHART_RESTARTS "restarts" /* the text of that point */
-
 /* A point or a bar in the timeline. */
 struct chart_item {
 	struct chart_text text;
@@ -61,6 +59,7 @@ struct chart_item {
 	int16_t lane, sender;   /* its row, and where its arrow begins or LANE_NONE */
 	uint8_t look;
 	bool evidence, lost;
+	bool is_restart;        /* of a node that had crashed */
 	bool context;           /* it stays with the evidence: the restart after a cited crash */
 };
 

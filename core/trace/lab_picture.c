@@ -5,6 +5,14 @@
 
 enum { ARGUMENTS_TEXT = 26, TYPE_TEXT = 24 };
 
+char *picture_table_title(const struct lab_picture *picture, int table, bool explains_brackets)
+{
+	const char *title = picture->table[table].title;
+	if (explains_brackets && picture->brackets[table])
+		return xasprintf("%s; (in brackets): %s", title, picture->brackets[table]);
+	return xstrdup(title ? title : "");
+}
+
 /* --- reading --- */
 
 struct chart_text picture_field(struct slice object, const char *key)

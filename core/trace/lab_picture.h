@@ -52,6 +52,7 @@ enum {
 /* Any handler may be NULL. */
 struct lab_picture {
 	struct table_form table[CHART_TABLES];
+	const char *brackets[CHART_TABLES]; /* what a cell in brackets means in each table; or NULL */
 	const char *timeline;             /* its title */
 	unsigned shows;
 	bool before_board;                /* it explains a passing run better than a table that nodes fill with `show` */
@@ -65,6 +66,9 @@ struct lab_picture {
 
 /* For labs without a description: each node's latest reports and replies. */
 extern const struct lab_picture default_picture;
+
+/* A table's title, which may go on to say what brackets mean. The caller frees it. */
+char *picture_table_title(const struct lab_picture *, int table, bool explains_brackets);
 
 /* --- reading --- */
 

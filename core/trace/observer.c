@@ -283,7 +283,9 @@ static void see_node(struct observer *v, struct observation *o)
 		see_crash(v, o);
 	} else if (kind == EVENT_START && down) {
 		v->down &= ~lane_bit(o->node);
-		picture_point(o, o->node, LANE_NONE, CHART_TAN, CHART_RESTARTS)->context = v->cited_down >> o->node & 1;
+		struct chart_item *restart = picture_point(o, o->node, LANE_NONE, CHART_TAN, "restarts");
+		restart->is_restart = true;
+		restart->context = v->cited_down >> o->node & 1;
 		v->cited_down &= ~lane_bit(o->node);
 	} else if (event_is_scripting(o->event)) {
 		picture_point(o, o->node, LANE_NONE, CHART_TAN, "played by the grader");

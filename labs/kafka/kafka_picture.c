@@ -153,8 +153,9 @@ static void received(const struct observation *o)
 }
 
 const struct lab_picture kafka_picture = {
-	.table = { { "Each key's log; (in brackets): acknowledged, but no poll seen", "offset", ROWS_NAMED },
+	.table = { { "Each key's log", "offset", ROWS_NAMED },
 		{ "The in-sync replicas, and which brokers each message has reached", "", ROWS_NODE_HISTORY } },
+	.brackets = { "acknowledged, but no poll seen" },
 	.timeline = "Requests and replication", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
 	.memory = sizeof(struct partition_view), .request = request, .reply = reply, .receive = received,
 };

@@ -93,8 +93,9 @@ static void report(const struct observation *o)
 }
 
 const struct lab_picture raft_picture = {
-	.table = { { "Log entries with their terms; (in brackets): not yet applied", "index", ROWS_NODE_STATE },
+	.table = { { "Log entries with their terms", "index", ROWS_NODE_STATE },
 		{ "Elections", "term", ROWS_NODE_HISTORY } },
+	.brackets = { "not yet applied" },
 	.timeline = "Proposals and messages", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES, .send = sent,
 	.report = report,
 };
@@ -138,8 +139,9 @@ static void store_report(const struct observation *o)
 
 /* The log appears if the node has kept the messages of the raft lab. */
 const struct lab_picture raft_kv_picture = {
-	.table = { { "Logs. Filled: committed; (in brackets): no commit seen at this node yet", "index", ROWS_NODE_STATE },
+	.table = { { "Logs. Filled: committed", "index", ROWS_NODE_STATE },
 		KV_TABLE_FORM },
+	.brackets = { "no commit seen at this node yet" },
 	.timeline = "Each client's operations", .shows = TIMELINE_CLIENTS,
 	.reply = kv_picture_reply, .send = store_sent, .report = store_report,
 };

@@ -1,4 +1,4 @@
-/* The board: what events make of its cells, and how it fits into windows. */
+/* The board: what events make of its cells. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <cmocka.h>
 
-#include "views/view_board.h"
+#include "trace/board.h"
+#include "trace/lab_terms.h"
 
 struct told {
 	struct lanes lanes;
 	struct board board;
-	struct moment moment;
 	uint64_t seq;
 };
 
@@ -28,7 +28,6 @@ static void tell(struct told *t, int kind, int src, int dst, const char *text, i
 	struct event e = { .seq = ++t->seq, .t_ns = (int64_t)t->seq * NS_PER_MS, .kind = (uint8_t)kind, .src = (int16_t)src,
 		.dst = (int16_t)dst, .text = slice_of(text), .arg = arg,
 		.request = kind == EVENT_REPLY ? (uint32_t)arg : 0 };
-	moment_apply(&t->moment, &t->lanes, &e);
 	board_apply(&t->board, &t->lanes, &e);
 }
 
@@ -193,125 +192,13 @@ static void the_oldest_columns_are_forgotten(void **state)
 	board_done(&t.board);
 }
 
-/* --- how it fits --- */
-
-static void fill(struct told *t)
-{
-	char text[160];
-	int n = t->lanes.nodes, c1 = lane_client(&t->lanes, 1);
-	for (int i = 0; i < n; i++) {
-		says(t, EVENT_START, i, "process 1");
-		snprintf(text, sizeof text, "{\"type\":\"state\",\"role\":\"%s\",\"term\":12,\"vote\":\"n1\"}",
-			i ? "follower" : "leader");
-		says(t, EVENT_STATE, i, text);
-		for (int k = 1; k < 30; k++) {
-			snprintf(text, sizeof text, "{\"type\":\"apply\",\"index\":%d,\"term\":%d,\"command\":\"%.*s\"}", k,
-				k / 9 + 1, k % 14, "a long command");
-			says(t, EVENT_APPLY, i, text);
-		}
-		snprintf(text, sizeof text, "{\"type\":\"show\",\"what\":\"alive\",\"at\":\"n%d\",\"text\":\"suspect\"}", i + 1);
-		says(t, EVENT_SHOW, 0, text);
-	}
-	for (int i = 0; i < 9; i++)
-		tell(t, EVENT_CALL, c1, i % n, "{\"type\":\"write\",\"msg_id\":7,\"key\":1,\"value\":3}", -1);
-}
-
-static void has_room(const struct board_plan *p)
-{
-	int end = p->r.x + 1 + p->head_w, cuts = p->parts - 1;
-	assert_true(p->tall <= p->pitch);
-	assert_true(1 + (p->l->nodes - 1) * p->pitch + p->tall + cuts + (p->odd >= 0) + p->asks <= p->r.h);
-	for (int i = 0; i < p->columns; i++) {
-		assert_true(p->x[i] >= end && p->w[i] > 1);
-		end = p->x[i] + p->w[i];
-	}
-	assert_true(end <= p->r.x + p->r.w);
-}
-
-static void plan_for(struct board_plan *p, const struct told *t, const char *lab, struct rect r, bool fills)
-{
-	struct board_style style = { .terms = lab_terms_of(slice_of(lab), SLICE_NONE), .fill = fills, .first = -1 };
-	board_plan_styled(p, &t->board, &t->moment, &t->lanes, r, style);
-}
-
-static void only_one_replica_group_must_agree(void **state)
-{
-	struct told t;
-	struct board_plan p;
-	struct rect r = { 0, 0, 100, 30 };
-	(void)state;
-	begin(&t, 8);
-	says(&t, EVENT_APPLY, 0, "{\"index\":1,\"term\":1,\"command\":\"join\"}");
-	says(&t, EVENT_APPLY, 6, "{\"index\":1,\"term\":1,\"command\":\"write\"}");
-	plan_for(&p, &t, "raft", r, false);
-	assert_int_equal(p.odd, 0);
-	plan_for(&p, &t, "shard-kv", r, false);
-	assert_int_equal(p.odd, -1);
-	says(&t, EVENT_APPLY, 7, "{\"index\":1,\"term\":1,\"command\":\"cas\"}");
-	plan_for(&p, &t, "shard-kv", r, false);
-	assert_true(p.odd == 0 && p.odd_from == 6 && p.odd_to == 8);
-	board_done(&t.board);
-}
-
-static void a_small_table_fills_a_demo(void **state)
-{
-	struct told t;
-	struct board_plan p;
-	char heading[PLAN_HEADING];
-	(void)state;
-	begin(&t, 3);
-	says(&t, EVENT_STATE, 0, "{\"role\":\"leader\",\"term\":2,\"vote\":\"n1\"}");
-	says(&t, EVENT_SHOW, 0, "{\"what\":\"log\",\"cells\":[{\"at\":1,\"text\":\"x\"},{\"at\":2,\"text\":\"y\"}]}");
-	plan_for(&p, &t, "zab", (struct rect){ 0, 0, 120, 25 }, true);
-	assert_int_equal(p.tall, 5);
-	assert_in_range(p.x[2] + p.w[2], 105, 120);
-	assert_true(p.named[0] && p.named[1] && p.named[2]);
-	plan_heading(&p, 0, heading);
-	assert_string_equal(heading, "vote in epoch 2");
-	plan_heading(&p, 2, heading);
-	assert_string_equal(heading, "log 2");
-	board_done(&t.board);
-}
-
-/* Nodes, names, cells, cuts and clients each have their place, whatever the size. */
-static void nothing_overlaps(void **state)
-{
-	static const int sizes[] = { 3, 5, 7, 25, 64, NODES_MAX };
-	static const char *const faults[] = { "", "cut n1 | *", "cut n1,n2 | n3" };
-	(void)state;
-	for (size_t i = 0; i < ARRAY_LEN(sizes); i++) {
-		struct told t;
-		int upright = 0;
-		begin(&t, sizes[i]);
-		fill(&t);
-		for (size_t f = 0; f < ARRAY_LEN(faults); f++) {
-			if (*faults[f])
-				tell(&t, EVENT_FAULT, LANE_NONE, LANE_NONE, faults[f], 0);
-			for (int w = 60; w <= 200; w += 7)
-				for (int h = 15; h <= 160; h += 5) {
-					struct board_plan p;
-					board_plan(&p, &t.board, &t.moment, &t.lanes, (struct rect){ 2, 3, w, h }, h % 2);
-					if (!p.turned)
-						has_room(&p);
-					plan_for(&p, &t, h % 2 ? "shard-kv" : "paxos", (struct rect){ 2, 3, w, h }, true);
-					if (!p.turned)
-						has_room(&p);
-					upright += !p.turned;
-				}
-		}
-		assert_true(upright > 0);
-		board_done(&t.board);
-	}
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_cell_is_empty_open_and_settled), cmocka_unit_test(what_was_settled_and_changes_is_broken),
 		cmocka_unit_test(a_restart_forgets_and_a_snapshot_folds), cmocka_unit_test(clients_ask_and_are_answered),
-		cmocka_unit_test(the_oldest_columns_are_forgotten), cmocka_unit_test(nothing_overlaps),
+		cmocka_unit_test(the_oldest_columns_are_forgotten),
 		cmocka_unit_test(a_failed_outcome_is_no_success), cmocka_unit_test(a_lab_has_its_own_words),
-		cmocka_unit_test(only_one_replica_group_must_agree), cmocka_unit_test(a_small_table_fills_a_demo),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -392,7 +392,7 @@ static void test_restart_stays_with_a_cited_crash(void **)
 	struct observer *v = play("raft", buf_cstr(&b), (struct observed_failure){ .evidence = { 1 } });
 	int restarts = 0;
 	for (int i = 0; i < v->chart.items; i++)
-		restarts += !strcmp(v->chart.item[i].text.s, CHART_RESTARTS);
+		restarts += v->chart.item[i].is_restart;
 	assert_int_equal(restarts, 1);
 	observer_free(v);
 	buf_done(&b);

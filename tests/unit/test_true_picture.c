@@ -10,7 +10,7 @@
 
 #include "model/cluster_pictures.h"
 #include "model/dash.h"
-#include "views/view_board.h"
+#include "views/view_chart.h"
 
 enum { COLUMNS = 100, LINES = 28, SAMPLES = 300, NODES_MOST = 7 };
 #define RUN_FILE "true-picture.db"
@@ -152,20 +152,27 @@ static void different_connections_look_different(void **)
 static void sides_are_together_and_rows_keep_their_height(void **)
 {
 	static struct dash d;
-	static struct board_plan p;
-	int tall = 0, pitch = 0, partitions = 0;
+	struct grid grid;
+	int pitch = 0, partitions = 0;
+	grid_init(&grid, COLUMNS, LINES, true);
 	open_run(&d, 5, SAMPLES);
 	for (int i = 0; i < SAMPLES; i++) {
+		struct cluster_state s;
 		dash_goto(&d, samples[i].seq);
-		board_plan(&p, &d.survey.boards.end, dash_moment(&d), source_lanes(d.source),
-			(struct rect){ 0, 0, COLUMNS, LINES - 5 }, false);
-		for (int place = 1; place < 5; place++)
-			assert_in_range(p.side[p.order[place]] - p.side[p.order[place - 1]], 0, 1);
-		assert_true(i == 0 || (p.tall == tall && p.pitch == pitch));
-		tall = p.tall;
-		pitch = p.pitch;
-		partitions += p.parts > 1;
+		grid_clear(&grid);
+		view_board(&d, &grid, (struct rect){ 0, 0, COLUMNS, LINES - 5 });
+		cluster_state_init(&s, &d, &grid);
+		const struct spot *row = grid.spots; /* from the top */
+		assert_int_equal(grid.spots_n, 5);
+		for (int place = 1; place < 5; place++) {
+			assert_true(row[place].r.y > row[place - 1].r.y);
+			assert_in_range(s.side[row[place].value] - s.side[row[place - 1].value], 0, 1);
+		}
+		assert_true(i == 0 || row->r.h == pitch);
+		pitch = row->r.h;
+		partitions += s.sides > 1;
 	}
+	grid_done(&grid);
 	assert_true(partitions > SAMPLES / 10);
 	close_run(&d);
 }

@@ -122,7 +122,7 @@ static const struct chart_item *restart_after(const struct chart *c, const struc
 	if (!crash->lost || !chart_item_is_major(crash) || is_bar(crash))
 		return NULL;
 	for (const struct chart_item *item = c->item; item < c->item + c->items; item++)
-		if (item->lane == crash->lane && item->first > crash->first && !strcmp(item->text.s, CHART_RESTARTS) &&
+		if (item->lane == crash->lane && item->first > crash->first && item->is_restart &&
 		    (!found || item->first < found->first))
 			found = item;
 	return found;

@@ -2,7 +2,14 @@
 
 #include "base/compare.h"
 #include "model/sharing.h"
-#include "view_board.h"
+#include "pictures/experiment_log.h"
+
+enum { FRESH_MS = 250 };
+
+const struct lab_terms *board_terms(const struct dash *d)
+{
+	return lab_terms_of(slice_of(source_meta(d->source, STORE_LAB)), slice_of(source_meta(d->source, STORE_OPTIONS)));
+}
 
 void cluster_state_init(struct cluster_state *s, struct dash *d, struct grid *g)
 {
@@ -11,6 +18,11 @@ void cluster_state_init(struct cluster_state *s, struct dash *d, struct grid *g)
 	s->board = boards_at(&d->survey.boards, d->source, d->at);
 	s->traffic = traffic_at(&d->survey.traffic, d->source, d->at);
 	s->sides = reachability_sides(s->moment, s->lanes->nodes, s->side, s->order);
+	s->now_ms = (uint32_t)(d->t_ns / NS_PER_MS);
+	uint32_t recent_ms = (uint32_t)(FRESH_MS * (d->speed < 1 ? d->speed : 1));
+	s->fresh_ms = s->now_ms > recent_ms ? s->now_ms - recent_ms : 0;
+	if (d->mark_ns >= 0 && !d->playing) /* in a demo, all that its step has changed */
+		s->fresh_ms = (uint32_t)(d->mark_ns / NS_PER_MS);
 }
 
 bool has_link_within_side(const struct cluster_state *s, enum link_state state)
@@ -68,21 +80,6 @@ int live_log_lines(const struct cluster_state *s, int spare, int most_spare)
 	struct experiment_log log;
 	experiment_log_read(&log, s->d, s->board, s->terms);
 	return int_max(most_spare, log.lines ? int_min(usual, log.lines + 1) : 0);
-}
-
-void draw_client_requests(const struct cluster_state *s, struct rect r)
-{
-	struct painter a = { .d = s->d, .g = s->g, .now_ms = (uint32_t)(s->d->t_ns / NS_PER_MS) };
-	a.p = (struct board_plan){ .b = s->board, .m = s->moment, .l = s->lanes, .r = r, .style.terms = s->terms,
-		.asks = s->board->asks < r.h - 1 ? s->board->asks : r.h - 1 };
-	struct experiment_log log;
-	if (dash_is_improvised(s->d) && s->d->view == VIEW_CLUSTER) {
-		experiment_log_read(&log, s->d, s->board, s->terms);
-		a.log = &log;
-		a.p.asks = log.lines < r.h - 1 ? log.lines : r.h - 1;
-	}
-	if (a.p.asks > 0)
-		board_draw_asks(&a, r.y + 1);
 }
 
 /* A kernel drops silently, so on docker the trace records a loss only after a grace period. */

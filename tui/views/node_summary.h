@@ -18,8 +18,12 @@ struct cluster_state {
 	int sides;            /* of the network partition; 1 if there is none */
 	int side[NODES_MAX];  /* by node */
 	int order[NODES_MAX]; /* the nodes, side by side */
+	uint32_t now_ms;
+	uint32_t fresh_ms;    /* what has changed since then is drawn as new */
 };
 
+/* The words of the run's lab. */
+const struct lab_terms *board_terms(const struct dash *);
 void cluster_state_init(struct cluster_state *, struct dash *, struct grid *);
 /* Whether there is a one-way cut, or a partial partition, that no line between two sides shows. */
 bool has_link_within_side(const struct cluster_state *, enum link_state);
@@ -42,7 +46,7 @@ void print_span(struct buf *, int64_t ns);
 /* The lines for the log of a live run. The picture above it can well spare `spare` lines, and leaves something out if
  * it loses more than `most_spare`. The log then takes no line that would stay empty. */
 int live_log_lines(const struct cluster_state *, int spare, int most_spare);
-/* The latest requests of clients, below a line that counts the earlier ones. */
+/* As much of request_list.h as fits. */
 void draw_client_requests(const struct cluster_state *, struct rect r);
 /* Whether to draw and count a message as in flight. */
 bool flight_is_shown(const struct cluster_state *, const struct flight *);

@@ -1,314 +1,307 @@
-/* view_board.c - the board: a row for each node, a column for each thing, and what each node holds of it.
+/* view_board.c - the table of what the nodes show and report (trace/board.h), above the list of requests.
  *
- * What is settled is filled, what may still change is open; what changed just now is bold, and in a demo has white
- * ends. Messages on their way stand in the row of whom they are for, and what they bring stands where it will land. */
-#include <stdio.h>
-
-#include "view_board.h"
+ * A final value is filled, and one that may still change is open. Messages in flight are in the row of their receiver,
+ * and what they bring is in the cell where it will land. A cluster whose rows have no room is turned. */
 #include "base/compare.h"
-#include "model/failure_screen.h"
-#include "model/lesson.h"
-#include "screen/overflow.h"
 #include "base/text.h"
+#include "screen/overflow.h"
+#include "node_table.h"
+#include "request_list.h"
 #include "view_chart.h"
-#include "view_findings.h"
 
-enum { REPLY_MARKS_W = 5 }; /* the gap before a reply, its tick, and spaces */
-enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12, SHADE_LEAST = 2, SIDE_TEXT = 80, LEGEND_W = 21 };
-enum { LONG_WAIT_MS = EXPERIMENT_LONG_WAIT_MS, WAITED_W = 15, TIMED_TEXT = 2 * BOARD_TEXT };
-enum { COUNT_W = 32 };     /* for the count of earlier requests */
-enum { ASK_FRAME_W = 22 }; /* the columns of a client's line that hold neither its request nor its reply */
+enum { HEAD_LEAST_W = 11, HEAD_USUAL_W = 21, TRACK_W = 4, GROUP_NAMES_FROM_W = 88, LOST_MOST_W = 26, LEGEND_W = 21 };
+enum { WORD_LEAST_W = 13, CELL_LEAST_W = 5, CELL_LARGE_W = 14, CELL_FILLED_W = 34 };
+enum { ASKS_LEAST = 2, ASKS_LIVE = 5, ASKS_MOST = 6, ASKS_ALONE = 8 };
+enum { LOOK_AROUND = 1500 };
+enum { COUNT_W = 31 }; /* for the count of earlier requests */
 
-const struct lab_terms *board_terms(const struct dash *d)
+/* Only a demo or a live run uses the first two. */
+static const struct row_size row_sizes[] = { { 7, 8 }, { 5, 6 }, { 3, 4 }, { 3, 3 }, { 1, 2 }, { 1, 1 } };
+
+/* A column in which the nodes `from` to `to` - 1, which are one replica group, have different final values. */
+struct divergence {
+	int column; /* -1: there is none */
+	int from, to;
+};
+
+static struct divergence find_divergence(const struct cluster_state *s)
 {
-	return lab_terms_of(slice_of(source_meta(d->source, STORE_LAB)), slice_of(source_meta(d->source, STORE_OPTIONS)));
+	const struct board *b = s->board;
+	int size = s->terms->group_size ? s->terms->group_size : b->nodes;
+	for (int column = 0; column < b->columns; column++)
+		for (int from = 0; from < b->nodes; from += size) {
+			int to = int_min(from + size, b->nodes);
+			if (board_disagrees(b, column, from, to))
+				return (struct divergence){ column, from, to };
+		}
+	return (struct divergence){ .column = -1 };
 }
 
-bool board_is_new(const struct painter *a, uint32_t since_ms)
+/* --- from the board to the table --- */
+
+static bool is_new(const struct cluster_state *s, uint32_t since_ms)
 {
-	return since_ms >= a->fresh_ms && since_ms <= a->now_ms && since_ms > 0;
+	return since_ms >= s->fresh_ms && since_ms <= s->now_ms && since_ms > 0;
 }
 
-static int tone_look(const struct painter *a, uint8_t tone)
+static bool has_votes(const struct board *b, int column)
 {
-	return palette_look(&a->p.palette, tone, tone);
+	return b->group[b->column[column].group].votes;
 }
 
-/* --- cells --- */
-
-/* Between the edges of a cell. A word may cover them if it needs the room. Returns false if it is shortened. */
-static bool draw_inside(struct grid *g, struct rect r, int look, const char *text)
+static bool is_about_node(const struct cluster_state *s, int column)
 {
-	int columns = (int)text_columns(slice_of(text)), edge = columns > r.w - 2 && r.w < CELL_WIDE;
-	if (edge)
-		grid_fill(g, (struct rect){ r.x, r.y + r.h / 2, r.w, 1 }, look, ' ');
-	overflow_centred(g, r.x + !edge, r.y + r.h / 2, r.w - 2 * !edge, look, text);
-	return columns <= r.w - 2 * !edge;
+	return lane_is_node(s->lanes, lane_find(s->lanes, slice_of(s->board->column[column].name)));
 }
 
-/* The text, and the subscript in the lower right corner. A subscript never extends a number. Where it has no room, a
- * mark replaces the right edge, unless the text already ends in one. */
-static void draw_content(const struct painter *a, struct rect r, int look, const char *text, const char *subscript)
+/* The subscript is the number of the cell's tone, for terms that share a colour and for screens without colours. A vote
+ * has none, since its column is named after the term. Words may be shortened, but numbers stay whole. */
+static struct table_cell read_cell(struct table *t, int node, int column)
 {
-	int n = (int)strlen(subscript), y = r.y + r.h - 1, end = r.x + r.w - 1, columns = (int)text_columns(slice_of(text));
-	size_t length = strlen(text);
-	bool gap = a->g->ascii || (length && text[length - 1] >= '0' && text[length - 1] <= '9');
-	bool fits = r.h > 1 ? n <= r.w - 2 : columns + gap + n <= r.w - 2, whole = true;
-	if (n && fits && r.h == 1 && (r.w - 2 - columns + 1) / 2 < gap + n)
-		grid_str(a->g, end - n - gap - columns, y, columns, look, text);
-	else
-		whole = draw_inside(a->g, r, look, text);
-	if (!fits && n && (whole || r.h > 1))
-		grid_put(a->g, end, y, look & ~LOOK_STRONG, grid_glyph(a->g, GLYPH_ELLIPSIS));
-	for (int i = 0; i < n && fits; i++)
-		grid_put(a->g, end - n + i, y, look & ~LOOK_STRONG, either(a, 0x2080, '0') + subscript[i] - '0');
-}
-
-static void draw_settled(const struct painter *a, struct rect r, const struct board_cell *c, const char *says,
-	const char *subscript, bool dead)
-{
-	bool fresh = board_is_new(a, c->since_ms);
-	int look = (dead ? LOOK_DIM : c->tone ? tone_look(a, c->tone) : LOOK_BLUE) | LOOK_REVERSE | (fresh ? LOOK_STRONG : 0);
-	int y = r.y + r.h / 2, end = fresh && a->p.style.fill ? LOOK_BOLD | LOOK_REVERSE : look;
-	const char *text = c->held != HELD_FOLDED ? says : a->g->ascii ? "..." : "\xe2\x80\xa6";
-	grid_fill(a->g, r, look, ' ');
-	for (int i = 0; i < r.h; i++) {
-		grid_put(a->g, r.x, r.y + i, end, a->g->ascii ? '[' : ' ');
-		grid_put(a->g, r.x + r.w - 1, r.y + i, end, a->g->ascii ? ']' : ' ');
-	}
-	draw_content(a, r, look | (a->p.style.fill ? LOOK_STRONG : 0), text, subscript);
-	if (c->broken)
-		grid_put(a->g, r.x, y, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, grid_glyph(a->g, GLYPH_GONE));
-}
-
-/* A wide cell of one line has no frame, so it is shaded on both sides of its text to be seen from afar. */
-static void shade_margins(const struct painter *a, struct rect r, int look, const char *text)
-{
-	int margin = (r.w - 2 - (int)text_columns(slice_of(text))) / 2 - 1;
-	if (margin < SHADE_LEAST)
-		return;
-	grid_fill(a->g, (struct rect){ r.x + 1, r.y, margin, 1 }, look, grid_glyph(a->g, GLYPH_EMPTY));
-	grid_fill(a->g, (struct rect){ r.x + r.w - 1 - margin, r.y, margin, 1 }, look, grid_glyph(a->g, GLYPH_EMPTY));
-}
-
-static void draw_open(const struct painter *a, struct rect r, const struct board_cell *c, const char *subscript,
-	bool dead)
-{
-	bool fresh = board_is_new(a, c->since_ms);
-	int look = dead ? LOOK_DIM : tone_look(a, c->tone), edge = fresh ? LOOK_BOLD : look, y = r.y + r.h / 2;
-	grid_fill(a->g, r, LOOK_PLAIN, ' ');
-	if (r.h > 2) {
-		grid_frame(a->g, r, edge, NULL);
+	const struct board *b = t->s->board;
+	const struct board_cell *from = board_cell(b, node, column);
+	struct table_cell cell = { .text = from->held == HELD_FOLDED ? utf8_or(t->g, "\u2026", "...") : from->text,
+		.least_w = columns_in(from->text), .look = look_tone(from->tone), .shade = from->tone, .hash = from->hash,
+		.is_filled = from->held >= HELD_SETTLED, .is_new = is_new(t->s, from->since_ms) };
+	if (t->g->ascii) {
+		cell.left = cell.is_filled ? '[' : '(';
+		cell.right = cell.is_filled ? ']' : ')';
 	} else {
-		grid_put(a->g, r.x, y, edge, either(a, 0x2502, '('));
-		grid_put(a->g, r.x + r.w - 1, y, edge, either(a, 0x2502, ')'));
-		if (a->p.style.fill && *subscript && !a->g->ascii)
-			shade_margins(a, r, look, c->text);
+		cell.left = cell.right = cell.is_filled ? ' ' : grid_glyph(t->g, GLYPH_UP);
 	}
-	draw_content(a, r, look | (fresh || a->p.style.fill ? LOOK_STRONG : 0), c->text, subscript);
+	cell.is_broken = cell.is_filled && from->broken;
+	if (cell.is_filled && !from->tone)
+		cell.look = LOOK_BLUE;
+	if (t->s->moment->node[node].life == LIFE_DOWN) {
+		cell.look = LOOK_DIM;
+		cell.shade = 0;
+	}
+	if (from->tone && b->tone[from->tone].number >= 0 && !has_votes(b, column))
+		cell.subscript = arena_printf(&t->arena, "%d", b->tone[from->tone].number);
+	if (!strpbrk(from->text, "0123456789"))
+		cell.least_w = int_min(cell.least_w, is_about_node(t->s, column) ? 2 : WORD_LEAST_W);
+	return cell;
 }
 
-/* The request that introduced a column: its only value is the column's name, and no node had that before. Or NULL. */
+/* A divergence matters most, and votes matter least. Then the end of a log counts, and otherwise what changed last.
+ * Once the user has scrolled, the columns are adjacent; at the board's end, those before the first fill the window. */
+static uint64_t priority_of(const struct table *t, int column, int divergent)
+{
+	const struct board *b = t->s->board;
+	const struct board_window *window = &t->s->d->board;
+	if (window->scrolled)
+		return (uint64_t)(column < window->first ? column + 1 : 2 * BOARD_COLUMNS - column);
+	uint32_t age = 0;
+	bool is_held = false;
+	for (int node = 0; node < b->nodes; node++) {
+		const struct board_cell *cell = board_cell(b, node, column);
+		age = cell->since_ms > age ? cell->since_ms : age;
+		is_held |= cell->held != HELD_NOT;
+	}
+	if (!is_held)
+		return b->column[column].born;
+	if (b->column[column].numbered && !is_about_node(t->s, column))
+		age = (uint32_t)b->column[column].number;
+	return ((uint64_t)(column == divergent) << 60 | (uint64_t)!has_votes(b, column) << 50 | age) + 1;
+}
+
+static const char *heading_of(struct table *t, const struct board_column *c)
+{
+	const struct board_group *group = &t->s->board->group[c->group];
+	if (group->votes)
+		return arena_printf(&t->arena, "vote in %s %s", t->s->terms->term, c->name);
+	if (!*group->what || strcmp(group->what, c->name) == 0)
+		return c->name;
+	return arena_printf(&t->arena, "%s %s", group->what, c->name);
+}
+
+/* Ideally, a cell is as wide as the longest text in its group, so that nothing moves when one changes. In a prominent
+ * table, cells grow until it fills the window, but votes are short and secondary. */
+static void read_columns(struct table *t, int divergent)
+{
+	const struct board *b = t->s->board;
+	int ideal_w[BOARD_GROUPS] = {};
+	for (int i = 0; i < t->columns; i++) {
+		struct table_column *c = &t->column[i];
+		c->name = b->column[i].name;
+		c->heading = heading_of(t, &b->column[i]);
+		c->group = b->column[i].group;
+		c->priority = priority_of(t, i, divergent);
+		c->need[WIDTH_LEAST] = CELL_LEAST_W;
+		c->look = t->is_prominent ? LOOK_BOLD : LOOK_DIM;
+		if (i == divergent)
+			c->look = LOOK_RED | LOOK_REVERSE;
+		int w = t->s->d->presenter ? CELL_LARGE_W : CELL_LEAST_W;
+		if (t->is_prominent && !has_votes(b, i))
+			w = CELL_FILLED_W;
+		for (int node = 0; node < t->nodes; node++)
+			if (board_cell(b, node, i)->held) {
+				c->cell[node] = read_cell(t, node, i);
+				w = int_max(w, columns_in(c->cell[node].text) + 3);
+			}
+		ideal_w[c->group] = int_max(ideal_w[c->group], w);
+	}
+	for (struct table_column *c = t->column; c < t->end; c++)
+		c->need[WIDTH_IDEAL] = ideal_w[c->group];
+}
+
+static bool is_current_term(const struct board *b, int column)
+{
+	for (int node = 0; node < b->nodes; node++)
+		if (b->row[node].term == b->column[column].number)
+			return true;
+	return false;
+}
+
+/* Keeps the latest votes, and earlier ones within a third of the room. A live run keeps every node's current one. */
+static void drop_old_votes(struct table *t, bool is_live)
+{
+	for (int i = t->columns - 1, used = 0; i >= 0; i--)
+		if (has_votes(t->s->board, i)) {
+			bool is_latest = used == 0;
+			used += columns_in(t->column[i].heading) + 2;
+			if (!is_latest && used > (t->r.w - HEAD_USUAL_W) / 3 && !(is_live && is_current_term(t->s->board, i)))
+				t->column[i].priority = 0;
+		}
+}
+
+/* What a node's row last lost: "was apple", or "log 3 was apple" unless that column is the one `beside` the text. */
+static const char *lost_text(struct table *t, int node, int beside)
+{
+	const struct board *b = t->s->board;
+	const struct board_row *row = &b->row[node];
+	const char *mark = row->lost_settled ? utf8_or(t->g, "\u2717 ", "x ") : "";
+	for (int i = 0; i < t->columns && *row->lost; i++) {
+		const struct board_cell *cell = board_cell(b, node, i);
+		if (b->column[i].born != row->lost_column || !strcmp(cell->text, row->lost))
+			continue;
+		if (!cell->held && !strcmp(b->column[i].name, row->lost)) /* an element of a set */
+			return arena_printf(&t->arena, "%slost %s", mark, row->lost);
+		if (i == beside)
+			return arena_printf(&t->arena, "%swas %s", mark, row->lost);
+		return arena_printf(&t->arena, "%s%s was %s", mark, t->column[i].heading, row->lost);
+	}
+	return "";
+}
+
+/* `t` has its rectangle, and knows whether it is prominent. */
+static void read_board(struct table *t, const struct cluster_state *s, int divergent)
+{
+	char name[GROUP_NAME];
+	int group_w = columns_in(lab_group_name(s->terms, 0, t->r.w < GROUP_NAMES_FROM_W, name));
+	t->nodes = t->rows = s->board->nodes;
+	t->columns = s->board->columns;
+	t->sizes = t->is_prominent ? row_sizes : row_sizes + 2;
+	t->blank = grid_glyph(s->g, GLYPH_LIGHT);
+	t->shows_reports = true;
+	t->indent = group_w ? group_w + 3 : 1;
+	t->head_w = HEAD_LEAST_W;
+	t->track_w = TRACK_W;
+	table_init(t, s);
+	read_columns(t, divergent);
+	for (int node = 0; node < t->nodes; node++) {
+		int w = columns_in(lost_text(t, node, t->columns - 1));
+		t->right_w = int_max(t->right_w, w ? int_min(w + 2, LOST_MOST_W) : 0);
+	}
+}
+
+int board_width(const struct cluster_state *s, struct rect r)
+{
+	struct table t = { .r = r };
+	read_board(&t, s, -1);
+	table_layout(&t);
+	int w = t.columns && t.shown_rows == t.rows ? table_width(&t, WIDTH_IDEAL) + 2 : r.w;
+	table_done(&t);
+	return int_min(w, r.w);
+}
+
+/* --- in and beside the rows --- */
+
+/* The request that introduced a column: its only value is the column's name, and no node had that before. */
 static const struct board_ask *origin_of(const struct board *b, int column)
 {
 	const struct board_ask *ask = b->ask;
 	while (ask < b->ask + b->asks && (ask->refused || strcmp(ask->asked, b->column[column].name) != 0))
 		ask++;
 	if (ask == b->ask + b->asks)
-		return NULL;
+		return nullptr;
 	for (int node = 0; node < b->nodes; node++)
 		if (board_cell(b, node, column)->held && board_cell(b, node, column)->since_ms < ask->call_ms)
-			return NULL;
+			return nullptr;
 	return ask;
 }
 
-/* Beside a log, an element of a set says how long it took to reach the node, if the cell has room for that. */
-static const char *timed_text(const struct painter *a, int node, int i, char text[TIMED_TEXT])
+/* An element of a set says how long it took to reach the node, if its cell has room for that. */
+static void add_delays(struct table *t, int column)
 {
-	const struct board_cell *c = board_cell(a->p.b, node, a->p.column[i]);
-	const struct board_ask *origin = a->log && !c->tone ? origin_of(a->p.b, a->p.column[i]) : NULL;
-	if (!origin)
-		return c->text;
-	unsigned ms = c->since_ms - origin->call_ms;
-	int room = a->p.w[i] - 3;
-	bool fits = snprintf(text, TIMED_TEXT, "%s after %u ms", c->text, ms) <= room ||
-		snprintf(text, TIMED_TEXT, "+%u ms", ms) <= room;
-	return fits ? text : c->text;
-}
-
-static void draw_cells(const struct painter *a, int node, int top)
-{
-	bool dead = a->p.m->node[node].life == LIFE_DOWN;
-	for (int i = 0; i < a->p.columns; i++) {
-		const struct board_cell *c = board_cell(a->p.b, node, a->p.column[i]);
-		struct rect r = { a->p.x[i], top, a->p.w[i] - 1, a->p.tall };
-		char subscript[PLAN_SUBSCRIPT], timed[TIMED_TEXT];
-		plan_subscript(&a->p, node, a->p.column[i], subscript);
-		if (c->held >= HELD_SETTLED)
-			draw_settled(a, r, c, timed_text(a, node, i, timed), subscript, dead);
-		else if (c->held == HELD_OPEN)
-			draw_open(a, r, c, subscript, dead);
-		else
-			grid_put(a->g, r.x + r.w / 2, top + a->p.tall / 2, LOOK_DIM, grid_glyph(a->g, GLYPH_LIGHT));
+	const struct board_ask *origin = origin_of(t->s->board, column);
+	struct table_column *c = &t->column[column];
+	for (int node = 0; node < t->nodes && origin; node++) {
+		const struct board_cell *cell = board_cell(t->s->board, node, column);
+		if (cell->held != HELD_SETTLED || cell->tone)
+			continue;
+		unsigned ms = cell->since_ms - origin->call_ms;
+		const char *text = arena_printf(&t->arena, "%s after %u ms", cell->text, ms);
+		if (columns_in(text) > c->w - 3)
+			text = arena_printf(&t->arena, "+%u ms", ms);
+		if (columns_in(text) <= c->w - 3)
+			c->cell[node].text = text;
 	}
 }
 
-/* What was taken out of the row for something else: for a moment; what had been settled, for ever. */
-static void draw_lost(const struct painter *a, int node, int y)
+/* A replaced value is shown for a moment, and one that had been final for ever. */
+static void draw_lost(struct table *t, int last)
 {
-	const struct board_row *r = &a->p.b->row[node];
-	int last = a->p.columns - 1, x = last >= 0 ? a->p.x[last] + a->p.w[last] + 1 : 0;
-	bool is_scripted = a->d->narration.title && !a->d->narration.branch; /* elsewhere it is mostly routine */
-	char text[PLAN_LOST];
-	if (last < 0 || !*r->lost || !(r->lost_settled || board_is_new(a, r->lost_ms)) ||
-	    !plan_lost(&a->p, node, a->p.column[last], text))
-		return;
-	grid_printf(a->g, x, y, -1, r->lost_settled || is_scripted ? LOOK_RED : LOOK_DIM, "%s%s",
-		r->lost_settled ? utf8_or(a->g, "\u2717 ", "x ") : "", text);
-}
-
-/* --- names --- */
-
-/* The nodes on its own side to which it cannot send, over links in this state. */
-static void say_gaps(const struct painter *a, struct buf *b, int node, enum link_state state)
-{
-	lane_set peers = 0;
-	for (int peer = 0; peer < a->p.l->nodes; peer++)
-		if (a->p.side[peer] == a->p.side[node] && link_is_blocked(a->p.m, node, peer) &&
-		    link_between(a->p.m, node, peer) == state)
-			peers |= lane_bit(peer);
-	if (!peers)
-		return;
-	buf_str(b, b->n ? ", " : a->g->ascii ? "x " : "\u2717 ");
-	if (state == LINK_ONE_WAY && lane_set_count(peers) == a->p.l->nodes - 1) {
-		buf_str(b, "only receives");
-		return;
+	const struct dash *d = t->s->d;
+	bool is_scripted = d->narration.title && !d->narration.branch; /* elsewhere it is mostly routine */
+	for (int node = 0; node < t->nodes; node++) {
+		const struct board_row *row = &t->s->board->row[node];
+		if (row->lost_settled || is_new(t->s, row->lost_ms))
+			grid_str(t->g, t->column[last].x + t->column[last].w + 1, t->row[node].y, -1,
+				row->lost_settled || is_scripted ? LOOK_RED : LOOK_DIM, lost_text(t, node, last));
 	}
-	buf_str(b, state == LINK_ONE_WAY ? "can't send to " : "no link to ");
-	reachability_print_names(b, a->p.l, peers);
-}
-
-/* A test often delays every link, which the status line says once. */
-static void say_delays(const struct painter *a, struct buf *b, int node)
-{
-	int nodes = a->p.l->nodes, slow_links = 0;
-	lane_set peers = 0;
-	for (int to = 0; to < nodes; to++) {
-		lane_set senders = moment_slow(a->p.m, to) & ~lane_bit(to);
-		peers |= senders & lane_bit(node) ? lane_bit(to) : 0;
-		slow_links += lane_set_count(senders);
-	}
-	if (!peers || (slow_links >= nodes * (nodes - 1) && !a->p.style.fill && !a->d->live))
-		return;
-	bool all = nodes > 2 && lane_set_count(peers) == nodes - 1;
-	buf_str(b, all ? "slow links" : "slow to ");
-	reachability_print_names(b, a->p.l, all ? 0 : peers);
-}
-
-static void draw_state(const struct painter *a, int node, int x, int y, int end)
-{
-	const struct board_row *r = &a->p.b->row[node];
-	if (r->term >= 0) {
-		char term[24];
-		int w = snprintf(term, sizeof term, "%s %d", a->p.style.terms->term, r->term);
-		grid_str(a->g, end - w - 1, y, w, tone_look(a, r->tone), term);
-		end -= w + 2;
-	}
-	const char *says = *r->role ? r->role : r->note;
-	if (strcmp(says, "follower") != 0 || a->d->live)
-		grid_str(a->g, x, y, end > x ? end - x : 0, *r->role ? tone_look(a, r->tone) : LOOK_PLAIN,
-			strcmp(says, "follower") == 0 ? a->p.style.terms->follower : says);
-}
-
-static void draw_leader(const struct painter *a, int node, int x, int y, int top)
-{
-	const struct board_row *r = &a->p.b->row[node];
-	int look = tone_look(a, r->tone) | LOOK_REVERSE | LOOK_STRONG, w = a->p.head_w - a->p.group_w - 1;
-	const char *star = a->g->ascii ? "*" : "\xe2\x98\x85";
-	grid_fill(a->g, (struct rect){ x, top, w, a->p.tall }, look, ' ');
-	int at = grid_printf(a->g, x, y, w, look, " %s %s %s", lane_name(a->p.l, node), star,
-		lab_role(a->p.style.terms, r->role));
-	if (r->term >= 0)
-		grid_printf(a->g, at, y, x + w - at, look, " %s %d", a->p.style.terms->term, r->term);
-}
-
-/* Whether the list below the table leaves out its beginning. */
-static bool hides_earlier(const struct painter *a)
-{
-	if (a->log)
-		return a->p.asks < a->log->lines || a->log->has_earlier;
-	return a->p.asks < a->p.b->asks || a->p.b->asks_dropped;
-}
-
-static void draw_name(const struct painter *a, int place, int top)
-{
-	int node = a->p.order[place], x = a->p.r.x + 1 + a->p.group_w, y = top + a->p.tall / 2;
-	int end = a->p.r.x + 1 + a->p.head_w;
-	const char *name = lane_name(a->p.l, node);
-	int life = a->p.m->node[node].life, chosen = dash_selection_look(a->d, node);
-	if (life == LIFE_UP && a->p.b->row[node].leads) {
-		draw_leader(a, node, x, y, top);
-	} else {
-		int at = grid_printf(a->g, x + 1, y, end - x, LOOK_BOLD | chosen, "%s", name) + 1;
-		if (life == LIFE_DOWN && !a->p.b->row[node].started)
-			grid_str(a->g, at, y, end - at, LOOK_DIM, PLAN_NOT_STARTED);
-		else if (life == LIFE_DOWN)
-			grid_str(a->g, at, y, end - at, LOOK_RED, a->g->ascii ? "x down" : "\xe2\x9c\x97 down");
-		else if (a->p.m->node[node].scripted)
-			grid_str(a->g, at, y, end - at, LOOK_DIM, "= grader");
-		else if (life == LIFE_PAUSED)
-			grid_str(a->g, at, y, end - at, LOOK_YELLOW, a->g->ascii ? "= paused" : "\xe2\x80\x96 paused");
-		else
-			draw_state(a, node, at, y, end);
-	}
-	struct buf gaps = BUF_EMPTY;
-	if (!a->d->has_link_matrix) {
-		say_gaps(a, &gaps, node, LINK_CLOSED);
-		say_gaps(a, &gaps, node, LINK_ONE_WAY);
-	}
-	int room = (a->p.columns ? a->p.x[0] - 1 : a->p.r.x + a->p.r.w) - (x + 1);
-	int look = gaps.n ? LOOK_RED : LOOK_YELLOW;
-	if (!gaps.n)
-		say_delays(a, &gaps, node);
-	if (life == LIFE_UP && a->p.b->row[node].leads && a->p.tall > 1)
-		look = tone_look(a, a->p.b->row[node].tone) | LOOK_REVERSE;
-	moment_print_clock(&gaps, a->p.m, node);
-	bool last = place == a->p.l->nodes - 1; /* the line below it may be taken by a divergence or a count of requests */
-	bool taken = last && a->p.tall == 1 && (a->p.odd >= 0 || hides_earlier(a));
-	if (gaps.n && a->p.pitch > 1 && !taken)
-		grid_text(a->g, x + 1, top + a->p.tall / 2 + 1, room, look, buf_as_slice(&gaps));
-	else if (gaps.n)
-		grid_put(a->g, a->p.r.x, y, look, grid_glyph(a->g, GLYPH_ELLIPSIS));
-	buf_done(&gaps);
-}
-
-static bool is_same_group(const struct board_plan *p, int place, int other)
-{
-	return other < p->l->nodes && p->part[other] == p->part[place] &&
-		lab_group_of(p->style.terms, p->order[other]) == lab_group_of(p->style.terms, p->order[place]);
 }
 
 /* A named bracket around the adjacent rows of each replica group. */
-static void draw_groups(const struct painter *a)
+static void draw_groups(const struct table *t)
 {
-	int x = a->p.r.x + a->p.group_w, w = a->p.group_w - 2;
-	for (int first = 0, last = 0; a->p.group_w && first < a->p.l->nodes; first = ++last) {
+	const struct lab_terms *terms = t->s->terms;
+	int x = t->r.x + t->indent - 2;
+	for (int first = 0, last = 0; first < t->nodes; first = ++last) {
 		char name[GROUP_NAME];
-		while (is_same_group(&a->p, first, last + 1))
+		int node = t->order[first];
+		while (last + 1 < t->nodes && !table_has_wall_above(t, last + 1) &&
+		       lab_group_of(terms, t->order[last + 1]) == lab_group_of(terms, node))
 			last++;
-		int node = a->p.order[first], top = a->y[node], bottom = a->y[a->p.order[last]];
-		grid_fill(a->g, (struct rect){ x, top, 1, bottom - top + 1 }, LOOK_BOLD, grid_glyph(a->g, GLYPH_UP));
+		int top = t->row[node].y, bottom = t->row[t->order[last]].y;
+		grid_fill(t->g, (struct rect){ x, top, 1, bottom - top + 1 }, LOOK_BOLD, grid_glyph(t->g, GLYPH_UP));
 		if (bottom > top) {
-			grid_put(a->g, x, top, LOOK_BOLD, grid_glyph(a->g, GLYPH_TL));
-			grid_put(a->g, x, bottom, LOOK_BOLD, grid_glyph(a->g, GLYPH_BL));
+			grid_put(t->g, x, top, LOOK_BOLD, grid_glyph(t->g, GLYPH_TL));
+			grid_put(t->g, x, bottom, LOOK_BOLD, grid_glyph(t->g, GLYPH_BL));
 		}
-		if ((int)strlen(lab_group_name(a->p.style.terms, node, false, name)) > w)
-			lab_group_name(a->p.style.terms, node, true, name);
-		grid_str(a->g, a->p.r.x + 1, (top + bottom) / 2, w, LOOK_BOLD, name);
+		grid_str(t->g, t->r.x, (top + bottom) / 2, t->indent - 3, LOOK_BOLD,
+			lab_group_name(terms, node, t->r.w < GROUP_NAMES_FROM_W, name));
 	}
 }
 
-/* --- messages on their way --- */
+/* --- messages in flight --- */
+
+/* The event that ends the next message between nodes which has left by now. Start with `seq` at the playhead. */
+static const struct event *next_arrival(const struct cluster_state *s, uint64_t *seq)
+{
+	struct dash *d = s->d;
+	bool has_late_drops = strcmp(source_meta(d->source, STORE_FABRIC), "docker") == 0; /* see flight_is_shown */
+	for (const struct event *e; ++*seq <= d->at + LOOK_AROUND && (e = source_at(d->source, *seq));) {
+		if ((e->kind != EVENT_RECV && e->kind != EVENT_DROP) || e->t_ns < d->t_ns)
+			continue;
+		const struct event *sent = source_sent(d->source, e);
+		if (!sent || sent->seq > d->at || !lane_is_node(s->lanes, e->src) || !lane_is_node(s->lanes, e->dst))
+			continue;
+		if (!has_late_drops || e->kind != EVENT_DROP || d->t_ns - sent->t_ns <= s->traffic->latency_ns)
+			return e;
+	}
+	return nullptr;
+}
 
 /* Whether a body has this text as a value, alone or in a list, whatever its protocol. */
 static bool carries(struct slice body, const char *text)
@@ -316,429 +309,221 @@ static bool carries(struct slice body, const char *text)
 	size_t n = strlen(text);
 	const char *end = body.s + body.n;
 	for (const char *at = body.s; n && (at = memmem(at, (size_t)(end - at), text, n)); at++) {
-		char before = at > body.s ? at[-1] : ' ', after = at + n < end ? at[n] : ' ';
+		char before = at > body.s ? at[-1] : ' ';
+		char after = at + n < end ? at[n] : ' ';
 		if (strchr("[\",:", before) && strchr("]\",}", after))
 			return true;
 	}
 	return false;
 }
 
-/* The newest thing that a message brings to a node which does not hold it; -1: none. */
-static int brings(const struct painter *a, const struct event *sent)
+/* The newest value that a message brings to a node which does not have it, if the node's cell is blank. */
+static void draw_cargo(const struct table *t, const struct event *sent, bool is_lost)
 {
-	for (int i = a->p.columns - 1; i >= 0; i--) {
-		const struct board_cell *mine = board_cell(a->p.b, sent->src, a->p.column[i]);
-		const struct board_cell *theirs = board_cell(a->p.b, sent->dst, a->p.column[i]);
-		bool known = theirs->held && theirs->hash == mine->hash;
-		if (mine->held && mine->held != HELD_FOLDED && !known && (carries(sent->text, mine->text) ||
-			carries(sent->text, a->p.b->column[a->p.column[i]].name)))
-			return i;
-	}
-	return -1;
-}
-
-static void draw_coming(const struct painter *a, const struct event *sent, int i, bool lost)
-{
-	const struct board_cell *c = board_cell(a->p.b, sent->src, a->p.column[i]);
-	int w = a->p.w[i] - 1, text_w = (int)text_columns(slice_of(c->text)) + 2, from = text_w < w ? (w - text_w) / 2 : 0;
-	int x = a->p.x[i], y = a->y[sent->dst];
-	if (board_cell(a->p.b, sent->dst, a->p.column[i])->held)
+	for (int i = t->columns - 1; i >= 0; i--) {
+		const struct table_column *c = &t->column[i];
+		const struct table_cell *cell = &c->cell[sent->src], *theirs = &c->cell[sent->dst];
+		const char *text = board_cell(t->s->board, sent->src, i)->text;
+		bool is_known = theirs->text && theirs->hash == cell->hash;
+		if (!c->w || !*text || is_known || !(carries(sent->text, text) || carries(sent->text, c->name)))
+			continue;
+		if (theirs->text)
+			return;
+		int w = c->w - 1, indent = int_max(0, (w - columns_in(text) - 2) / 2), y = t->row[sent->dst].y;
+		grid_fill(t->g, (struct rect){ c->x, y, w, 1 }, LOOK_PLAIN, ' ');
+		grid_put(t->g, c->x + indent, y, is_lost ? LOOK_RED : cell->look,
+			grid_glyph(t->g, is_lost ? GLYPH_GONE : GLYPH_CURSOR));
+		overflow_text(t->g, c->x + indent + 2, y, w - 2 - indent, is_lost ? LOOK_RED : LOOK_DIM, text);
 		return;
-	grid_fill(a->g, (struct rect){ x, y, w, 1 }, LOOK_PLAIN, ' ');
-	grid_put(a->g, x + from, y, lost ? LOOK_RED : tone_look(a, c->tone),
-		grid_glyph(a->g, lost ? GLYPH_GONE : GLYPH_CURSOR));
-	overflow_text(a->g, x + from + 2, y, w - 2 - from, lost ? LOOK_RED : LOOK_DIM, c->text);
-}
-
-static void draw_message(const struct painter *a, const struct event *e, const struct event *sent)
-{
-	int64_t way = e->t_ns - sent->t_ns, gone = a->d->t_ns - sent->t_ns;
-	double part = way > 0 ? (double)gone / (double)way : 1;
-	bool lost = e->kind == EVENT_DROP, news = dash_shows(a->d, e);
-	int x = a->p.r.x + 1 + a->p.head_w + (int)(part * (a->p.track_w - 2)), i = brings(a, sent);
-	if (i >= 0)
-		draw_coming(a, sent, i, lost);
-	grid_put(a->g, x, a->y[e->dst], lost ? LOOK_RED : news ? LOOK_BOLD : LOOK_DIM,
-		lost ? grid_glyph(a->g, GLYPH_GONE) : grid_glyph(a->g, news ? GLYPH_CURSOR : GLYPH_LIGHT));
-}
-
-/* Calls fn for each message between nodes that has left by now and has not arrived. */
-void board_each_message(const struct painter *a, void (*fn)(const struct painter *, const struct event *,
-	const struct event *))
-{
-	struct dash *d = a->d;
-	bool late_drops = strcmp(source_meta(d->source, STORE_FABRIC), "docker") == 0; /* see flight_is_shown */
-	int64_t drop_ns = late_drops ? traffic_at(&d->survey.traffic, d->source, d->at)->latency_ns : INT64_MAX;
-	for (uint64_t q = d->at + 1; q <= d->at + LOOK_AROUND; q++) {
-		const struct event *e = source_at(d->source, q);
-		if (!e)
-			break;
-		if ((e->kind != EVENT_RECV && e->kind != EVENT_DROP) || e->t_ns < d->t_ns)
-			continue;
-		const struct event *sent = source_sent(d->source, e);
-		if (sent && e->kind == EVENT_DROP && d->t_ns - sent->t_ns > drop_ns)
-			continue;
-		if (sent && sent->seq <= d->at && lane_is_node(a->p.l, e->src) && lane_is_node(a->p.l, e->dst))
-			fn(a, e, sent);
 	}
 }
 
-/* --- between the parts of a cut cluster --- */
-
-/* "2 of 5: no majority", and if half of the line has room for it, " (1 down)". */
-static void say_size(const struct painter *a, char *to, size_t cap, int part)
+/* A message moves along the track before the cells. */
+static void draw_message(const struct table *t, const struct event *e)
 {
-	struct buf text = BUF_EMPTY;
-	lane_set members = reachability_members(a->p.side, a->p.l->nodes, part);
-	reachability_print_votes(&text, a->p.m, a->p.l->nodes, members, a->p.b->votes && !a->p.group_w);
-	size_t brief = text.n;
-	reachability_print_absent(&text, a->p.m, members);
-	snprintf(to, cap, "%.*s", (int)((int)text.n + 8 <= a->p.r.w / 2 ? text.n : brief), text.s);
-	buf_done(&text);
+	struct dash *d = t->s->d;
+	const struct event *sent = source_sent(d->source, e);
+	double part = e->t_ns > sent->t_ns ? (double)(d->t_ns - sent->t_ns) / (double)(e->t_ns - sent->t_ns) : 1;
+	int x = t->r.x + t->indent + t->head_w + (int)(part * (TRACK_W - 1)), y = t->row[e->dst].y;
+	draw_cargo(t, sent, e->kind == EVENT_DROP);
+	if (e->kind == EVENT_DROP)
+		grid_put(t->g, x, y, LOOK_RED, grid_glyph(t->g, GLYPH_GONE));
+	else if (dash_shows(d, e))
+		grid_put(t->g, x, y, LOOK_BOLD, grid_glyph(t->g, GLYPH_CURSOR));
+	else
+		grid_put(t->g, x, y, LOOK_DIM, grid_glyph(t->g, GLYPH_LIGHT));
 }
 
-static void draw_cut(const struct painter *a, int y, int part)
-{
-	char above[SIDE_TEXT], below[SIDE_TEXT];
-	const struct rect *r = &a->p.r;
-	bool ascii = a->g->ascii;
-	say_size(a, above, sizeof above, part - 1);
-	say_size(a, below, sizeof below, part);
-	int middle = r->x + r->w / 2, n = (int)strlen(above);
-	bool named = middle - 12 - n >= r->x && middle + 11 + (int)strlen(below) < r->x + r->w;
-	int half = named ? 7 : 2;
-	grid_fill(a->g, (struct rect){ r->x + 1, y, r->w - 2, 1 }, LOOK_RED, either(a, 0x2501, '-'));
-	grid_printf(a->g, middle - half - 5 - n, y, n + 4, LOOK_RED, " %s %s ", ascii ? "^" : "\xe2\x96\xb2", above);
-	grid_printf(a->g, middle - half, y, -1, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s %-*s",
-		ascii ? "x" : "\xe2\x9c\x97", named ? 10 : 0, named ? reachability_wall_name(a->p.m) : "");
-	grid_printf(a->g, middle + half, y, -1, LOOK_RED, " %s %s ", below, ascii ? "v" : "\xe2\x96\xbc");
-}
-
-/* --- below the rows --- */
+/* --- around the rows --- */
 
 /* "log 1 is y for n1 n2, x for n3": nothing on the board matters more. */
-void board_draw_odd(const struct painter *a, int y)
+static void draw_divergence(const struct table *t, struct divergence v)
 {
-	const struct board *b = a->p.b;
-	int column = a->p.odd;
 	struct buf text = BUF_EMPTY;
-	for (int i = a->p.odd_from; i < a->p.odd_to; i++) {
-		const struct board_cell *c = board_cell(b, i, column);
-		bool told = c->held != HELD_SETTLED || !c->tone;
-		for (int k = a->p.odd_from; k < i && !told; k++)
-			told = board_cell(b, k, column)->held == HELD_SETTLED && board_cell(b, k, column)->hash == c->hash;
-		if (told)
+	lane_set listed = 0;
+	for (int first = v.from; first < v.to; first++) {
+		const struct board_cell *cell = board_cell(t->s->board, first, v.column);
+		if (cell->held != HELD_SETTLED || !cell->tone || listed & lane_bit(first))
 			continue;
-		buf_printf(&text, "%s %s for", text.n ? "," : "", c->text);
-		for (int k = i; k < a->p.odd_to; k++)
-			if (board_cell(b, k, column)->held == HELD_SETTLED && board_cell(b, k, column)->hash == c->hash)
-				buf_printf(&text, " %s", lane_name(a->p.l, k));
+		buf_printf(&text, "%s %s for", text.n ? "," : "", cell->text);
+		for (int node = first; node < v.to; node++) {
+			const struct board_cell *other = board_cell(t->s->board, node, v.column);
+			if (other->held == HELD_SETTLED && other->hash == cell->hash) {
+				listed |= lane_bit(node);
+				buf_printf(&text, " %s", t->row[node].name);
+			}
+		}
 	}
-	char heading[PLAN_HEADING];
-	plan_heading(&a->p, column, heading);
-	grid_printf(a->g, a->p.r.x + 1, y, a->p.r.w - 2, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s DIVERGED  %s is%s ",
-		a->g->ascii ? "x" : "\xe2\x9c\x97", heading, buf_cstr(&text));
+	grid_printf(t->g, t->r.x, t->bottom, t->r.w, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s DIVERGED  %s is%s ",
+		utf8_or(t->g, "\u2717", "x"), t->column[v.column].heading, buf_cstr(&text));
 	buf_done(&text);
 }
 
-/* Returns the column after it. */
-static int draw_reply(const struct painter *a, int x, int y, int w, const struct board_ask *ask)
+/* Counts the columns that are left out, in the top left corner, and notes the window for the keys that scroll. A web
+ * page cannot scroll to other votes, so it counts only the nodes' data. */
+static void draw_hidden_count(const struct table *t, int width)
 {
-	struct grid *g = a->g;
-	const char *wrong = demo_wrong_reply(a->d, ask->seq);
-	if (wrong)
-		return grid_printf(g, x, y, w, LOOK_RED | LOOK_STRONG, "%s wrong: %s", utf8_or(g, "\u25b6", "!"), wrong);
-	if (ask->refused)
-		return grid_printf(g, x, y, w, LOOK_RED, "%s %s%s", utf8_or(g, "\u2717", "x"), *ask->told ? ask->told : "error",
-			a->log && ask->indefinite && !strstr(ask->told, "unknown") ? " (outcome unknown)" : "");
-	if (failure_blames(a->d, ask->seq))
-		return grid_printf(g, x, y, w, LOOK_RED | LOOK_STRONG, "%s wrong: %s", utf8_or(g, "\u25b6", "!"),
-			*ask->told ? ask->told : "done");
-	if (!*ask->told && a->p.style.terms->accepted)
-		return grid_printf(g, x, y, w, LOOK_PLAIN, "%s %s", utf8_or(g, "\u00b7", "-"), a->p.style.terms->accepted);
-	bool is_unchecked = ask->reply_ms >= json_get_int(failure_violation(a->d), "t_ns", INT64_MAX) / NS_PER_MS;
-	int look = is_unchecked ? LOOK_PLAIN : LOOK_GREEN;
-	const char *tick = is_unchecked ? utf8_or(g, "\u00b7", "-") : utf8_or(g, "\u2713", "ok");
-	if (dash_is_improvised(a->d) && *ask->field)
-		return grid_printf(g, x, y, w, look, "%s %s=%s", tick, ask->field, ask->told);
-	return grid_printf(g, x, y, w, look, "%s %s", tick, *ask->told ? ask->told : "done");
-}
-
-/* Returns the column after their names. */
-static int draw_names(const struct painter *a, int x, int y, lane_set nodes)
-{
-	struct buf names = BUF_EMPTY;
-	reachability_print_names(&names, a->p.l, nodes);
-	x = grid_text(a->g, x, y, a->p.r.x + a->p.r.w - 1 - x, LOOK_BOLD, buf_as_slice(&names));
-	buf_done(&names);
-	return x;
-}
-
-/* A reply leaves its column rather than being shortened, or shortening its request. */
-static int fit_request(const struct board_ask *ask, int column_w, int room)
-{
-	int own_w = columns_in(ask->verb) + 1 + columns_in(ask->asked);
-	int reply_w = int_max(columns_in(ask->field) + columns_in(ask->told), columns_in("no reply")) + REPLY_MARKS_W;
-	return int_max(int_min(own_w, column_w), int_min(int_max(own_w, column_w), room - reply_w));
-}
-
-/* A line with the request's time says how much later the reply came, even if that shortens the reply. */
-static void draw_ask(const struct painter *a, int x, int y, int asked_w, const struct experiment_line *line)
-{
-	const struct board_ask *ask = line->ask;
-	enum experiment_kind kind = line->kind;
-	bool ascii = a->g->ascii;
-	int end = a->p.r.x + a->p.r.w - 1;
-	x = grid_str(a->g, x, y, -1, LOOK_DIM,
-		kind == EXPERIMENT_REPLY ? "reply of " : utf8_or(a->g, "client \u25b8 ", "client > "));
-	int names_end = draw_names(a, x, y, line->nodes);
-	x = names_end < x + 5 ? x + 5 : names_end + 2;
-	asked_w = fit_request(ask, asked_w, end - x);
-	int to = grid_printf(a->g, x, y, asked_w, LOOK_PLAIN, "%s ", ask->verb);
-	grid_str(a->g, to, y, x + asked_w - to, LOOK_BOLD, ask->asked);
-	x += asked_w + 2;
-	if (kind == EXPERIMENT_REQUEST) {
-		grid_printf(a->g, x, y, end - x, LOOK_DIM, "%s waits", utf8_or(a->g, "\u2026", "?"));
-		return;
+	struct dash *d = t->s->d;
+	struct board_window *window = &d->board;
+	int hidden = (int)t->s->board->born; /* including those that the board has dropped */
+	window->columns = t->columns;
+	window->shown = 0;
+	window->last = window->first;
+	for (int i = 0; i < t->columns; i++) {
+		hidden -= t->column[i].w || (d->on_page && has_votes(t->s->board, i));
+		if (!t->column[i].w)
+			continue;
+		window->last = i;
+		if (window->shown++ == 0)
+			window->first = i;
 	}
-	bool improvised = dash_is_improvised(a->d), waits = !ask->answered || ask->reply_ms > a->now_ms;
-	bool was_slow = !waits && improvised && ask->reply_ms >= ask->call_ms + LONG_WAIT_MS;
-	int reserved = was_slow && kind == EXPERIMENT_EXCHANGE && end - x > WAITED_W ? WAITED_W : 0;
-	if (waits && improvised && a->now_ms >= ask->call_ms + LONG_WAIT_MS)
-		grid_printf(a->g, x, y, end - x, LOOK_YELLOW, "%s no reply after %.1f s", ascii ? "?" : "\u2026",
-			(a->now_ms - ask->call_ms) / 1000.0);
-	else if (waits)
-		grid_printf(a->g, x, y, end - x, LOOK_YELLOW, "%s no reply", ascii ? "?" : "\xe2\x80\xa6");
-	else
-		x = draw_reply(a, x, y, end - x - reserved, ask);
-	if (was_slow && end - x >= WAITED_W)
-		grid_printf(a->g, x, y, end - x, LOOK_YELLOW, "  after %.1f s", (ask->reply_ms - ask->call_ms) / 1000.0);
-}
-
-/* A demo's claims take the place of the requests and the legend, from line y on, if they fit there. */
-static bool shows_claims(const struct painter *a, int y)
-{
-	int lines = view_demo_claims_lines(a->d, a->p.r.w - 2);
-	return lines && y + lines <= a->p.r.y + a->p.r.h;
-}
-
-/* The width of the column of requests, for those from `from` on. */
-static int asked_width(const struct board *b, int from, int room)
-{
-	int asked_w = 0, told_w = (int)strlen("no reply");
-	for (int i = from; i < b->asks; i++) {
-		int w = (int)(text_columns(slice_of(b->ask[i].verb)) + 1 + text_columns(slice_of(b->ask[i].asked)));
-		int told = (int)text_columns(slice_of(b->ask[i].told));
-		asked_w = w > asked_w ? w : asked_w;
-		told_w = told > told_w ? told : told_w;
-	}
-	int most = room - told_w > room / 2 ? room - told_w : room / 2;
-	return asked_w < most ? asked_w : most;
-}
-
-static void draw_announcement(const struct painter *a, int x, int y, const struct experiment_line *line)
-{
-	int end = a->p.r.x + a->p.r.w - 1;
-	x = draw_names(a, x, y, line->nodes);
-	x = grid_printf(a->g, x, y, end - x, LOOK_PLAIN, ": %s", line->text);
-	if (line->times > lane_set_count(line->nodes) && x < end)
-		grid_printf(a->g, x, y, end - x, LOOK_DIM, " (%d times)", line->times);
-}
-
-static void draw_log(const struct painter *a, int y)
-{
-	const struct experiment_log *log = a->log;
-	int left = a->p.r.x + 2, end = a->p.r.x + a->p.r.w - 1, bottom = a->p.r.y + a->p.r.h;
-	int digits = snprintf(NULL, 0, "%.3f", a->now_ms / 1000.0), x = left + digits + (int)strlen(" s  ");
-	int asked_w = asked_width(a->p.b, 0, a->p.r.w - ASK_FRAME_W - (x - left));
-	if (hides_earlier(a) && y - 1 < bottom)
-		grid_printf(a->g, left, y - 1, end - left, LOOK_YELLOW, "%s earlier events in Flow",
-			utf8_or(a->g, "\u2026", "~"));
-	else if (hides_earlier(a))
-		grid_put(a->g, a->p.r.x, bottom - 1, LOOK_YELLOW, grid_glyph(a->g, GLYPH_BELOW));
-	for (int i = log->lines - a->p.asks; i < log->lines; i++, y++) {
-		const struct experiment_line *line = &log->line[i];
-		grid_printf(a->g, left, y, end - left, LOOK_DIM, "%*.3f s", digits, line->ms / 1000.0);
-		if (line->ask)
-			draw_ask(a, x, y, asked_w, line);
-		else if (line->kind == EXPERIMENT_ANNOUNCEMENT)
-			draw_announcement(a, x, y, line);
-		else
-			grid_str(a->g, x, y, end - x, line->kind == EXPERIMENT_FAULT ? LOOK_RED : LOOK_PLAIN, line->text);
-	}
-}
-
-void board_draw_asks(const struct painter *a, int y)
-{
-	const struct board *b = a->p.b;
-	if (lesson_hides_probe(a->d))
-		return;
-	if (shows_claims(a, y - 1)) {
-		view_demo_claims(a->d, a->g, (struct rect){ a->p.r.x + 1, y - 1, a->p.r.w - 2, a->p.r.y + a->p.r.h - y + 1 });
-		return;
-	}
-	if (a->log) {
-		draw_log(a, y);
-		return;
-	}
-	int from = b->asks - a->p.asks, asked_w = asked_width(b, from, a->p.r.w - ASK_FRAME_W);
-	if ((from > 0 || b->asks_dropped) && y - 1 < a->p.r.y + a->p.r.h)
-		overflow_count(a->g, a->p.r.x + 2, y - 1, a->p.r.w - 3, from + (int)b->asks_dropped,
-			a->d->on_page ? "before these" : "in Operations");
-	else if (from > 0)
-		grid_put(a->g, a->p.r.x, a->p.r.y + a->p.r.h - 1, LOOK_YELLOW, grid_glyph(a->g, GLYPH_BELOW));
-	for (int i = from; i < b->asks; i++)
-		draw_ask(a, a->p.r.x + 2, y++, asked_w, &(struct experiment_line){ .kind = EXPERIMENT_EXCHANGE,
-			.ask = &b->ask[i], .nodes = lane_is_node(a->p.l, b->ask[i].node) ? lane_bit(b->ask[i].node) : 0 });
-}
-
-static int hidden_votes(const struct board *b, const int *shown, int n)
-{
-	int votes = 0;
-	for (int i = 0; i < b->columns; i++)
-		votes += b->group[b->column[i].group].votes;
-	for (int i = 0; i < n; i++)
-		votes -= b->group[b->column[shown[i]].group].votes;
-	return votes;
-}
-
-/* A web page cannot scroll to other votes, so it counts only the nodes' data. */
-void board_draw_hidden(const struct painter *a, const int *shown, int n, int width)
-{
-	struct board_window *w = &a->d->board;
-	int hidden = (int)a->p.b->born - n; /* including those that the board has dropped */
-	w->shown = n;
-	w->columns = a->p.b->columns;
-	w->first = n ? shown[0] : w->first;
-	w->last = n ? shown[n - 1] : w->first;
-	bool hint = n < w->columns && a->d->view == VIEW_CLUSTER && snprintf(NULL, 0, "~ %d more { }", hidden) <= width;
-	const char *what = hint ? "{ }" : "";
-	if (a->d->on_page) {
-		hidden -= hidden_votes(a->p.b, shown, n);
-		what = snprintf(NULL, 0, "~ %d more columns", hidden) > width ? "" : hidden == 1 ? "column" : "columns";
-	}
+	const char *what = window->shown < t->columns && d->view == VIEW_CLUSTER ? "{ }" : "";
+	if (d->on_page)
+		what = hidden == 1 ? "column" : "columns";
+	if (columns_in(chart_printf("~ %d more %s", hidden, what).s) > width)
+		what = "";
 	if (hidden > 0)
-		overflow_count(a->g, a->p.r.x + 1, a->p.r.y, width, hidden, what);
+		overflow_count(t->g, t->r.x, t->r.y, width, hidden, what);
 }
 
-/* --- rows --- */
-
-static void draw_columns(const struct painter *a)
-{
-	for (int i = 0; i < a->p.columns; i++) {
-		char heading[PLAN_HEADING];
-		int column = a->p.column[i];
-		int look = column == a->p.odd ? LOOK_RED | LOOK_REVERSE : a->p.style.fill ? LOOK_BOLD : LOOK_DIM;
-		plan_heading(&a->p, column, heading);
-		overflow_centred(a->g, a->p.x[i], a->p.r.y, a->p.w[i] - 1, look,
-			a->p.named[i] ? heading : a->p.b->column[column].name);
-	}
-}
-
-/* The name of the last group that shows a filled or an open cell, or NULL. Votes do not count: they are filled for
+/* The name of the last group that shows a filled or an open cell, or nullptr. Votes do not count: they are filled for
  * the winner. */
-static const char *group_with(const struct board_plan *p, bool settled)
+static const char *group_with(const struct table *t, bool is_filled)
 {
-	for (int i = p->columns - 1; i >= 0; i--) {
-		const struct board_group *group = &p->b->group[p->b->column[p->column[i]].group];
-		for (int node = 0; node < p->b->nodes && !group->votes; node++) {
-			int held = board_cell(p->b, node, p->column[i])->held;
-			if (settled ? held >= HELD_SETTLED : held == HELD_OPEN)
-				return group->what;
-		}
-	}
-	return NULL;
+	const struct board_group *group = t->s->board->group;
+	const char *name = nullptr;
+	for (const struct table_column *c = t->column; c < t->end; c++)
+		for (int node = 0; node < t->nodes && c->w && !group[c->group].votes; node++)
+			if (c->cell[node].text && c->cell[node].is_filled == is_filled)
+				name = group[c->group].what;
+	return name;
 }
 
 /* The marks of the messages that are on the screen, before column `end`. They come and go too fast while it plays. */
-static void draw_message_legend(const struct painter *a, int end, int y)
+static void draw_message_legend(const struct table *t, int end)
 {
-	struct grid *g = a->g;
+	struct grid *g = t->g;
 	const char *arriving = "", *lost = "";
-	for (int node = 0; node < a->p.l->nodes; node++) {
-		struct rect track = { a->p.r.x + 1 + a->p.head_w, a->y[node], a->p.track_w - 1, 1 };
+	for (int node = 0; node < t->nodes; node++) {
+		struct rect track = { t->r.x + t->indent + t->head_w, t->row[node].y, TRACK_W, 1 };
 		if (grid_has(g, track, grid_glyph(g, GLYPH_CURSOR)))
 			arriving = utf8_or(g, "\u25b6 message arriving  ", "> message arriving  ");
 		if (grid_has(g, track, grid_glyph(g, GLYPH_GONE)))
 			lost = utf8_or(g, "\u2717 message lost  ", "x message lost  ");
 	}
-	int x = end - (int)(text_columns(slice_of(arriving)) + text_columns(slice_of(lost)));
-	if (x >= a->p.r.x + COUNT_W && !a->d->playing)
-		grid_printf(g, x, y, -1, LOOK_DIM, "%s%s", arriving, lost);
+	int x = end - columns_in(arriving) - columns_in(lost);
+	if (x >= t->r.x + COUNT_W && !t->s->d->playing)
+		grid_printf(g, x, t->bottom, -1, LOOK_DIM, "%s%s", arriving, lost);
 }
 
-/* What filled and hollow cells mean, in the right half of a line, if the table has both. */
-static void draw_legend(const struct painter *a, int y)
+/* What filled and open cells mean, in the right half of the line below the table, if the table has both. */
+static void draw_legend(const struct table *t)
 {
-	bool would_flicker = a->d->playing && a->d->survey.load_seq;
-	const char *group = !would_flicker && group_with(&a->p, false) ? group_with(&a->p, true) : NULL;
-	const char *word = group && a->d->live && strcmp(group, "log") == 0 ? "committed" : "final";
-	int w = group ? LEGEND_W + (int)(text_columns(slice_of(group)) + 2 * strlen(word)) : 0;
-	int x = a->p.r.x + a->p.r.w - w;
-	if (y >= a->p.r.y + a->p.r.h || w > a->p.r.w / 2 || shows_claims(a, y))
+	const struct dash *d = t->s->d;
+	struct grid *g = t->g;
+	bool would_flicker = d->playing && d->survey.load_seq;
+	const char *group = !would_flicker && group_with(t, false) ? group_with(t, true) : nullptr;
+	const char *word = group && d->live && strcmp(group, "log") == 0 ? "committed" : "final";
+	int w = group ? LEGEND_W + columns_in(group) + 2 * columns_in(word) : 0, x = t->r.x + t->r.w + 1 - w;
+	if (t->bottom >= t->r.y + t->r.h || w > t->r.w / 2 + 1)
 		return;
-	draw_message_legend(a, x - 1, y);
+	draw_message_legend(t, x - 1);
 	if (!group)
 		return;
-	x = grid_printf(a->g, x, y, -1, LOOK_DIM, "%s%s ", group, *group ? ":" : "");
-	x = grid_printf(a->g, x, y, -1, LOOK_DIM | LOOK_REVERSE, a->g->ascii ? "[%s]" : " %s ", word);
-	grid_printf(a->g, x + 2, y, -1, LOOK_DIM, a->g->ascii ? "( not known %s )" : "\u2502 not known %s \u2502", word);
+	x = grid_printf(g, x, t->bottom, -1, LOOK_DIM, "%s%s ", group, *group ? ":" : "");
+	x = grid_printf(g, x, t->bottom, -1, LOOK_DIM | LOOK_REVERSE, g->ascii ? "[%s]" : " %s ", word);
+	grid_printf(g, x + 2, t->bottom, -1, LOOK_DIM, g->ascii ? "( not known %s )" : "\u2502 not known %s \u2502", word);
 }
 
-static void draw_rows(struct painter *a)
+/* --- all of it --- */
+
+/* Without a caption that reports the replies, they get more lines, unless the rows would lose the gaps between them. */
+static void draw_upright(struct table *t, bool shows_delays)
 {
-	int y = a->p.r.y + 1;
-	draw_columns(a);
-	board_draw_hidden(a, a->p.column, a->p.columns, a->p.head_w);
-	for (int i = 0; i < a->p.l->nodes; i++) {
-		int node = a->p.order[i];
-		if (i > 0 && a->p.part[i] != a->p.part[i - 1]) {
-			y += a->p.gap;
-			draw_cut(a, y++, a->p.part[i]);
-			y += a->p.gap;
-		}
-		a->y[node] = y + a->p.tall / 2;
-		draw_name(a, i, y);
-		draw_cells(a, node, y);
-		draw_lost(a, node, a->y[node]);
-		grid_spot(a->g, (struct spot){ .r = { a->p.r.x, y, a->p.r.w, a->p.pitch }, .kind = SPOT_NODE, .value = node });
-		if (node == a->d->node) {
-			a->g->cursor_x = a->p.r.x + 1;
-			a->g->cursor_y = a->y[node];
-		}
-		y += a->p.pitch;
+	struct dash *d = t->s->d;
+	bool is_live = d->live && !d->narration.title;
+	bool has_long_list = is_live && 2 * t->nodes + 2 + ASKS_LIVE <= t->r.h;
+	t->usual_below = 1 + (has_long_list ? ASKS_LIVE : ASKS_LEAST) + d->spare_lines;
+	if (t->is_prominent && !d->board.scrolled)
+		drop_old_votes(t, is_live);
+	table_layout(t);
+	assert(t->shown_rows == t->nodes);
+	for (int i = 0; i < t->columns && shows_delays; i++)
+		add_delays(t, i);
+	table_draw(t);
+	draw_hidden_count(t, t->indent + t->head_w);
+	if (d->board.shown)
+		draw_lost(t, d->board.last);
+	if (t->s->terms->group_size)
+		draw_groups(t);
+	uint64_t seq = d->at;
+	for (const struct event *e; (e = next_arrival(t->s, &seq));)
+		draw_message(t, e);
+	t->g->cursor_x = t->r.x;
+	t->g->cursor_y = t->row[d->node].y;
+}
+
+/* Messages are above their receivers. */
+static void draw_turned(struct table *t)
+{
+	struct turned_table turned = table_draw_turned(t);
+	draw_hidden_count(t, TURNED_NAME_W);
+	uint64_t seq = t->s->d->at;
+	for (const struct event *e; turned.cell_w > 1 && (e = next_arrival(t->s, &seq));) {
+		bool is_lost = e->kind == EVENT_DROP;
+		if (dash_shows(t->s->d, e))
+			grid_put(t->g, turned.x[e->dst] + 1, t->r.y + 1, is_lost ? LOOK_RED : LOOK_BOLD,
+				grid_glyph(t->g, is_lost ? GLYPH_GONE : GLYPH_BELOW));
 	}
-	draw_groups(a);
-	board_each_message(a, draw_message);
-	y -= a->p.pitch > a->p.tall;
-	if (a->p.odd >= 0)
-		board_draw_odd(a, y++);
-	board_draw_asks(a, y + 1);
-	draw_legend(a, y);
 }
 
 void view_board(struct dash *d, struct grid *g, struct rect r)
 {
-	const struct board *b = boards_at(&d->survey.boards, d->source, d->at);
-	struct painter a = { .d = d, .g = g, .now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
-	uint32_t new_ms = (uint32_t)(FRESH_MS * (d->speed < 1 ? d->speed : 1));
-	a.fresh_ms = a.now_ms > new_ms ? a.now_ms - new_ms : 0;
-	if (d->mark_ns >= 0 && !d->playing) /* in a scene, all that its step has changed */
-		a.fresh_ms = (uint32_t)(d->mark_ns / NS_PER_MS);
-	struct board_style style = { .terms = board_terms(d), .large = d->presenter,
-		.fill = d->narration.title || d->live,
-		.live = d->live && !d->narration.title, .spare = d->spare_lines, .first = d->board.scrolled ? d->board.first : -1 };
-	struct experiment_log log;
-	if (dash_is_improvised(d)) {
-		experiment_log_read(&log, d, b, style.terms);
-		a.log = &log;
-		style.log_lines = log.lines;
+	struct cluster_state s;
+	struct request_list list;
+	cluster_state_init(&s, d, g);
+	request_list_read(&list, &s);
+	struct divergence divergence = find_divergence(&s);
+	bool has_diverged = divergence.column >= 0;
+	bool is_turned = s.lanes->nodes + s.sides + has_diverged > r.h;
+	int listed = int_min(list.log.lines, is_turned ? ASKS_LEAST : 1);
+	struct table t = { .r = { r.x + 1, r.y, r.w - 2, r.h }, .is_prominent = d->narration.title || d->live,
+		.least_below = has_diverged + (listed ? listed + 1 : 0) };
+	read_board(&t, &s, divergence.column);
+	if (is_turned) {
+		draw_turned(&t);
+	} else {
+		draw_upright(&t, list.is_live);
+		listed = list.log.lines;
+		if (!list.is_live)
+			listed = int_min(listed, t.columns ? ASKS_MOST : ASKS_ALONE);
 	}
-	board_plan_styled(&a.p, b, dash_moment(d), source_lanes(d->source), r, style);
-	if (a.log && !log.lines) /* the plan then counts the requests, which a log may leave out */
-		a.p.asks = 0;
-	if (a.p.turned)
-		board_draw_turned(&a);
-	else
-		draw_rows(&a);
+	if (has_diverged) {
+		draw_divergence(&t, divergence);
+		t.bottom++;
+	}
+	rect_take_top(&r, t.bottom - r.y);
+	if (request_list_draw(&list, &s, r, int_min(listed, int_max(0, r.h - 1))) && !is_turned)
+		draw_legend(&t);
+	table_done(&t);
 }

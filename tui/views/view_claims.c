@@ -8,10 +8,12 @@
 
 static void draw_claim(struct grid *g, struct rect r, const struct claim_cell *claim)
 {
-	int look = claim->is_wrong ? LOOK_RED | LOOK_REVERSE | LOOK_STRONG : LOOK_BLUE | LOOK_REVERSE;
+	struct claim_marks marks = claim_marks(g, claim->is_wrong);
+	int look = marks.look | LOOK_REVERSE;
 	grid_fill(g, r, look, ' ');
 	overflow_text(g, r.x + CLAIM_MARK_COLUMNS, r.y, r.w - 2 * CLAIM_MARK_COLUMNS, look, claim->says);
-	chart_mark_claim(g, r, look, claim->is_wrong);
+	grid_put(g, r.x, r.y, look, marks.left);
+	grid_put(g, r.x + r.w - 1, r.y, look, marks.right);
 }
 
 void view_claims(struct grid *g, struct rect r, const struct claim_table *t, int pitch)

@@ -66,7 +66,7 @@ static void view_chart(struct dash *d, struct grid *g, struct rect r, enum clust
 		rect_take_top(&r, 1);
 	size_t first_spot = g->spots_n;
 	if (table)
-		chart_table_draw(&s, table, &v->picture->table[which], r);
+		chart_table_draw(&s, v, which, r, false);
 	else if (picture == CLUSTER_EVENTS)
 		chart_timeline_draw(&s, v, r);
 	else if (picture == CLUSTER_RING)

@@ -60,7 +60,7 @@ static void draw_lab_table(struct dash *d, struct grid *g, struct rect r, const 
 	uint64_t selected = d->at;
 	d->at = p->lab->seq;
 	cluster_state_init(&s, d, g);
-	chart_table_draw_subject(&s, &p->lab->chart.table[p->table], &p->lab->picture->table[p->table], r);
+	chart_table_draw(&s, p->lab, p->table, r, true);
 	d->at = selected;
 }
 

@@ -51,10 +51,9 @@ static int graph_width(const struct cluster_state *s, enum cluster_picture pictu
 {
 	int usual = int_min(int_max(w * 3 / 8, GRAPH_LEAST_W), GRAPH_MOST_W), wide = int_min(w / 2, GRAPH_MOST_W);
 	int which = picture == CLUSTER_SECOND_TABLE;
-	const struct observer *end = s->d->survey.charts.end;
 	if (picture != CLUSTER_TABLE && !which)
 		return usual;
-	int spare = w - TABLE_MARGIN_W - chart_table_width(s, &end->chart.table[which], &end->picture->table[which]);
+	int spare = w - TABLE_MARGIN_W - chart_table_width(s, s->d->survey.charts.end, which);
 	if (!s->traffic->timers && !s->board->columns)
 		return spare < usual ? GRAPH_LEAST_W : usual;
 	return spare >= wide && w - wide > PICTURE_LEAST_W ? wide : usual;

@@ -6,7 +6,6 @@
 #include "node_summary.h"
 
 enum {
-	FRESH_MS = 250,
 	SHARE_MIN = 2,  /* a title and one line */
 	REQUESTS_H = 3, /* two requests, below the count of the earlier ones */
 	LIVE_REQUESTS_H = 5,
@@ -33,15 +32,9 @@ struct shares {
 
 static struct picture_view view_of(const struct cluster_state *s)
 {
-	struct dash *d = s->d;
-	struct picture_view v = { .dash = d, .grid = s->g, .moment = s->moment, .lanes = s->lanes,
+	return (struct picture_view){ .dash = s->d, .grid = s->g, .moment = s->moment, .lanes = s->lanes,
 		.side = s->side, .byzantine = s->traffic->pbft.byzantine, .board = s->board,
-		.now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
-	uint32_t recent_ms = (uint32_t)(FRESH_MS * (d->speed < 1 ? d->speed : 1));
-	v.fresh_ms = v.now_ms > recent_ms ? v.now_ms - recent_ms : 0;
-	if (d->mark_ns >= 0 && !d->playing) /* in a demo, all that its step has changed */
-		v.fresh_ms = (uint32_t)(d->mark_ns / NS_PER_MS);
-	return v;
+		.now_ms = s->now_ms, .fresh_ms = s->fresh_ms };
 }
 
 static struct shares find_needs(struct picture_view v, const struct drawing *drawing, struct rect r)

@@ -7,9 +7,9 @@
 #include "base/text.h"
 #include "export/axis_scale.h"
 #include "screen/overflow.h"
+#include "screen/palette.h"
 #include "node_summary.h"
 #include "timeline_caption.h"
-#include "view_board.h"
 #include "view_findings.h"
 #include "view_wide.h"
 

@@ -1,7 +1,7 @@
 #include "view_wide.h"
 
 #include "model/cluster_pictures.h"
-#include "view_board.h"
+#include "view_chart.h"
 
 enum {
 	LOGS_COLUMN_W = 250,      /* below this, the logs share a column with the picture, and Flow's labels stay whole */
@@ -15,26 +15,28 @@ struct panes {
 };
 
 /* Judged by the end of the run, so that the panes stay in place while the cursor moves. */
-static int board_width(struct dash *d, int most)
+static int picture_width(struct dash *d, struct grid *g, int most)
 {
-	struct board_plan plan;
+	struct cluster_state s;
 	if (cluster_picture_shown(d) != CLUSTER_BOARD || !d->survey.boards.end.shown)
 		return most;
-	board_plan_styled(&plan, &d->survey.boards.end, &d->survey.now, source_lanes(d->source),
-		(struct rect){ 0, 0, most, PICTURE_H }, (struct board_style){ .terms = board_terms(d), .first = -1 });
-	return plan_width(&plan) < most ? plan_width(&plan) : most;
+	cluster_state_init(&s, d, g);
+	s.board = &d->survey.boards.end;
+	s.moment = &d->survey.now;
+	s.sides = reachability_sides(s.moment, s.lanes->nodes, s.side, s.order);
+	return board_width(&s, (struct rect){ 0, 0, most, PICTURE_H });
 }
 
 /* The current view gets the larger share, if it can use it.
  * The logs get a column of their own only if there are any. */
-static struct panes plan_panes(struct dash *d, struct rect r)
+static struct panes plan_panes(struct dash *d, struct grid *g, struct rect r)
 {
 	struct panes p = { .three_columns =
 		d->inspector ? r.w >= INSPECTOR_COLUMN_W : r.w >= LOGS_COLUMN_W && d->survey.logs.n > 0 };
 	int h = r.h - plot_strip_height(r.h), w = p.three_columns ? r.w * 3 / 4 : r.w;
 	int left = d->view == VIEW_FLOW ? w / 3 : w < INSPECTOR_COLUMN_W ? w * 3 / 5 : w / 2;
 	if (d->view == VIEW_CLUSTER)
-		left = board_width(d, left);
+		left = picture_width(d, g, left);
 	left = left < PICTURE_MIN_W ? PICTURE_MIN_W : left > w - 1 - FLOW_MIN_W ? w - 1 - FLOW_MIN_W : left;
 	int logs = p.three_columns ? 0 : d->survey.logs.n == 0 ? 2 : h - PICTURE_H > LOGS_MIN_H ? h - PICTURE_H :
 		LOGS_MIN_H;
@@ -68,7 +70,7 @@ static void titled_logs(struct dash *d, struct grid *g, struct rect r)
 
 void view_wide(struct dash *d, struct grid *g, struct rect r, view_fn *picture)
 {
-	struct panes p = plan_panes(d, r);
+	struct panes p = plan_panes(d, g, r);
 	bool inspects = d->inspector && source_at(d->source, d->at), covers_picture = inspects && !p.three_columns;
 	if (p.strip.h > 0)
 		draw_pane(d, g, p.strip, view_plot_strip);
