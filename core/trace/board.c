@@ -6,7 +6,7 @@
 #include "call_origin.h"
 #include "canon.h"
 #include "field.h"
-#include "proto.h"
+#include "json_string.h"
 
 /* What these nodes tell by `state` and `apply`, as if they had shown it. */
 static const char votes[] = "vote in term", entries[] = "log";
@@ -29,14 +29,6 @@ static uint32_t ms_of(const struct event *e)
 static bool is_nothing(struct slice value)
 {
 	return value.n == 0 || slice_is(value, "null") || slice_is(value, "\"\"");
-}
-
-/* A text without its quotes and escapes; any other value as it is written. */
-static struct slice plain(struct slice value, char *room, size_t cap)
-{
-	if (value.n < 2 || value.s[0] != '"')
-		return value;
-	return json_key((struct slice){ value.s + 1, value.n - 2 }, room, cap);
 }
 
 /* A message has these to be told from others, not for what it says. */
@@ -67,7 +59,7 @@ static void add_value(struct buf *b, struct slice value)
 			add_value(b, item);
 		}
 	} else {
-		buf_slice(b, plain(value, room, sizeof room));
+		buf_slice(b, json_unquoted(value, room, sizeof room));
 	}
 }
 
@@ -238,7 +230,7 @@ static void show_cell(struct board *b, const struct lanes *lanes, const struct e
 			(struct drawing_source){ ms_of(e), e->src, tone_of(b, json_member(cell, "tone")) });
 		return;
 	}
-	struct slice at = plain(json_member(cell, "at"), room, sizeof room);
+	struct slice at = json_unquoted(json_member(cell, "at"), room, sizeof room);
 	int column = at.n ? column_of(b, lanes, what, at) : -1;
 	struct slice text = json_member(cell, "text");
 	if (column < 0)
@@ -258,7 +250,7 @@ static void show_cell(struct board *b, const struct lanes *lanes, const struct e
 static void see_show(struct board *b, const struct lanes *lanes, const struct event *e)
 {
 	char room[64];
-	struct slice what = plain(json_member(e->text, "what"), room, sizeof room);
+	struct slice what = json_unquoted(json_member(e->text, "what"), room, sizeof room);
 	struct slice cells = json_member(e->text, "cells"), cell;
 	b->shown = true;
 	if (is_nothing(cells)) {
@@ -344,7 +336,7 @@ static void see_vote(struct board *b, const struct lanes *lanes, const struct ev
 	if (column < 0)
 		return;
 	b->group[b->column[column].group].votes = true;
-	put(b, e->src, column, plain(vote, room, sizeof room), (struct board_cell){ .since_ms = ms_of(e),
+	put(b, e->src, column, json_unquoted(vote, room, sizeof room), (struct board_cell){ .since_ms = ms_of(e),
 		.tone = tone_of(b, term), .held = b->row[e->src].leads ? HELD_SETTLED : HELD_OPEN });
 }
 
@@ -353,7 +345,7 @@ static void see_state(struct board *b, const struct lanes *lanes, const struct e
 	char room[2 * BOARD_TEXT];
 	struct board_row *r = &b->row[e->src];
 	int64_t term = -1;
-	shorten_copy(r->role, sizeof r->role, plain(json_member(e->text, "role"), room, sizeof room));
+	shorten_copy(r->role, sizeof r->role, json_unquoted(json_member(e->text, "role"), room, sizeof room));
 	r->leads = is_first(r->role);
 	bool told = slice_int(json_member(e->text, "term"), &term) && term >= 0 && term <= INT32_MAX;
 	r->term = told ? (int32_t)term : -1;
@@ -432,7 +424,7 @@ static struct slice write_values(char *to, size_t cap, struct slice body)
 static void see_call(struct board *b, const struct lanes *lanes, const struct event *e)
 {
 	char room[2 * BOARD_TEXT];
-	struct slice type = plain(json_member(e->text, "type"), room, sizeof room);
+	struct slice type = json_unquoted(json_member(e->text, "type"), room, sizeof room);
 	if (event_origin(e, lanes) != ORIGIN_WORKLOAD || slice_is(type, "init") || slice_is(type, "topology"))
 		return;
 	b->asks_dropped += b->asks == BOARD_ASKS;
@@ -479,7 +471,7 @@ static void see_reply(struct board *b, const struct event *e)
 		a->indefinite = a->refused && (slice_is(code, "0") || slice_is(code, "13"));
 		struct slice why = field_value(e->text, "text");
 		if (a->refused && why.n)
-			shorten_copy(a->told, sizeof a->told, plain(why, room, sizeof room));
+			shorten_copy(a->told, sizeof a->told, json_unquoted(why, room, sizeof room));
 		else
 			shorten_copy(a->field, sizeof a->field, write_values(a->told, BOARD_VALUES, e->text));
 		a->refused |= reports_failure(e->text);

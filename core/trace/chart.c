@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/shorten.h"
-#include "proto.h"
+#include "json_string.h"
 
 /* --- tables --- */
 
@@ -157,7 +157,7 @@ struct chart_text chart_value(struct slice json)
 	if (json.n <= 2)
 		return chart_text_of(json);
 	if (json.s[0] == '"')
-		return chart_text_of(json_key((struct slice){ json.s + 1, json.n - 2 }, room, sizeof room));
+		return chart_text_of(json_unquoted(json, room, sizeof room));
 	size_t n = 0;
 	bool quoted = false, escaped = false;
 	for (const char *c = json.s; c < json.s + json.n && n < sizeof room; c++) {

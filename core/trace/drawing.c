@@ -5,7 +5,7 @@
 
 #include "base/shorten.h"
 #include "canon.h"
-#include "proto.h"
+#include "json_string.h"
 
 enum { DECODED_MAX = 256 };
 
@@ -21,18 +21,13 @@ static bool is_number(struct slice value)
 	return value.n && (value.s[0] == '-' || (value.s[0] >= '0' && value.s[0] <= '9'));
 }
 
-static struct slice unquoted(struct slice value, char room[DECODED_MAX])
-{
-	return is_string(value) ? json_key((struct slice){ value.s + 1, value.n - 2 }, room, DECODED_MAX) : value;
-}
-
 bool drawing_value(struct slice value, char out[DRAWING_NAME])
 {
 	char room[DECODED_MAX];
 	*out = '\0';
 	if (!is_string(value) && !is_number(value))
 		return false;
-	shorten_copy(out, DRAWING_NAME, unquoted(value, room));
+	shorten_copy(out, DRAWING_NAME, json_unquoted(value, room, sizeof room));
 	return true;
 }
 
@@ -147,7 +142,7 @@ static void read_text(struct drawing_item *item, struct slice text)
 	char room[DECODED_MAX];
 	bool object = text.s[0] == '{';
 	if (!object)
-		shorten_copy(item->label, sizeof item->label, unquoted(text, room));
+		shorten_copy(item->label, sizeof item->label, json_unquoted(text, room, sizeof room));
 	else if (!drawing_text(text, "label", item->label))
 		memcpy(item->label, item->at, sizeof item->label);
 	struct slice keys = object && text.n <= DRAWING_KEYS_MAX ? text : SLICE("{}");
@@ -200,7 +195,7 @@ void drawing_show(struct drawing *d, struct slice what, struct slice cell, struc
 {
 	char room[DECODED_MAX];
 	int kind = take_kind(&what);
-	struct slice at = unquoted(json_member(cell, "at"), room), text = json_member(cell, "text");
+	struct slice at = json_unquoted(json_member(cell, "at"), room, sizeof room), text = json_member(cell, "text");
 	if (kind < 0 || at.n == 0)
 		return;
 	struct drawing_picture named = { .kind = (enum picture_kind)kind };

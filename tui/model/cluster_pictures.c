@@ -121,17 +121,8 @@ const char *cluster_picture_title(struct dash *d, enum cluster_picture picture)
 	return title ? title : "Events";
 }
 
-static bool has_run(struct dash *d)
-{
-	if (!d->source)
-		dash_say(d, true, "no run is open");
-	return d->source != NULL;
-}
-
 void cluster_next_picture(struct dash *d, const char *)
 {
-	if (!has_run(d))
-		return;
 	struct cluster_pictures list = cluster_pictures(d);
 	if (list.n == 1)
 		dash_say(d, true, "this run has only one picture");
@@ -140,8 +131,6 @@ void cluster_next_picture(struct dash *d, const char *)
 
 void cluster_toggle_board(struct dash *d, const char *)
 {
-	if (!has_run(d))
-		return;
 	d->picture = d->picture == CLUSTER_BOARD ? CLUSTER_FIRST : CLUSTER_BOARD;
 	dash_say(d, false, d->picture == CLUSTER_BOARD ? "showing the nodes' table" : "showing the first picture");
 }

@@ -4,6 +4,7 @@
 
 #include "base/shorten.h"
 #include "scenario/run_command.h"
+#include "trace/json_string.h"
 #include "trace/moment.h"
 #include "trace/rows.h"
 #include "traffic.h"
@@ -20,13 +21,6 @@ struct reader {
 
 /* --- labels --- */
 
-static struct slice unquoted(struct slice value, char room[TEXT_ROOM])
-{
-	if (value.n < 2 || value.s[0] != '"')
-		return value;
-	return json_key((struct slice){ value.s + 1, value.n - 2 }, room, TEXT_ROOM);
-}
-
 static void print_scalar(struct buf *b, struct slice value)
 {
 	char room[TEXT_ROOM];
@@ -35,7 +29,7 @@ static void print_scalar(struct buf *b, struct slice value)
 	else if (slice_is(value, "true") || slice_is(value, "false"))
 		buf_str(b, value.s[0] == 't' ? "yes" : "no");
 	else
-		buf_slice(b, unquoted(value, room));
+		buf_slice(b, json_unquoted(value, room, sizeof room));
 }
 
 /* "ballot.round" is a member of a member. */
@@ -245,9 +239,9 @@ static void add_cell(struct reader *r, const struct event *e, struct slice what,
 		return;
 	r->label.n = 0;
 	struct excerpt_entry *c = add(r->x, e, EXCERPT_CELL, label_of(r, label, cell));
-	c->id = hash_of(hash_of(1, what), unquoted(json_member(cell, "at"), room));
+	c->id = hash_of(hash_of(1, what), json_unquoted(json_member(cell, "at"), room, sizeof room));
 	c->settled = slice_is(json_member(cell, "settled"), "true");
-	c->tone = tone.n && !slice_is(tone, "null") ? tone_of(r->x, unquoted(tone, room)) : 0;
+	c->tone = tone.n && !slice_is(tone, "null") ? tone_of(r->x, json_unquoted(tone, room, sizeof room)) : 0;
 	r->x->entries -= is_unchanged(r->x, c);
 }
 
@@ -257,7 +251,8 @@ static void add_report(struct reader *r, const struct event *e)
 	bool is_state = e->kind == EVENT_STATE;
 	if (!r->lists->cells || !*r->lists->cells || !body_is_object(e->text))
 		return;
-	struct slice what = is_state ? SLICE("state") : unquoted(json_member(e->text, "what"), room), cell;
+	struct slice what = is_state ? SLICE("state") : json_unquoted(json_member(e->text, "what"), room, sizeof room);
+	struct slice cell;
 	struct slice label = label_list_find(r->lists->cells, what, is_state ? "{role}" : "{at} {text}");
 	struct slice cells = json_member(e->text, "cells");
 	if (label.s && (is_state || !cells.n || cells.s[0] != '['))

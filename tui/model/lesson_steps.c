@@ -25,16 +25,12 @@ static struct slice title_of(struct slice item)
 	return close ? (struct slice){ start + 1, (size_t)(close - start - 1) - (close[-1] == '.') } : SLICE_NONE;
 }
 
-static bool contains(struct slice text, const char *word)
-{
-	return memmem(text.s, text.n, word, strlen(word));
-}
-
 /* As in "`loss`" or "`dlab test broadcast -t loss`". */
 static bool names(struct slice text, const char *id)
 {
 	char *quoted = xasprintf("`%s`", id), *last = xasprintf(" %s`", id), *option = xasprintf("-t %s ", id);
-	bool found = contains(text, quoted) || contains(text, option) || (contains(text, " -t") && contains(text, last));
+	bool found = slice_find(text, quoted) || slice_find(text, option) ||
+		(slice_find(text, " -t") && slice_find(text, last));
 	free(option);
 	free(last);
 	free(quoted);
@@ -48,11 +44,11 @@ static enum mention mention_in_sentence(struct slice sentence, const char *id)
 {
 	if (!names(sentence, id))
 		return MENTION_NONE;
-	if (contains(sentence, "Test:") || contains(sentence, "Tests:"))
+	if (slice_find(sentence, "Test:") || slice_find(sentence, "Tests:"))
 		return MENTION_TURNS_GREEN;
-	if (contains(sentence, " fail"))
+	if (slice_find(sentence, " fail"))
 		return MENTION_STILL_FAILS;
-	return contains(sentence, " already") ? MENTION_ALREADY_PASSES : MENTION_TURNS_GREEN;
+	return slice_find(sentence, " already") ? MENTION_ALREADY_PASSES : MENTION_TURNS_GREEN;
 }
 
 static enum mention mention_in(const struct lesson_step *step, const char *id)

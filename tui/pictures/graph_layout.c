@@ -6,6 +6,7 @@
 
 #include "base/compare.h"
 #include "base/text.h"
+#include "screen/dots.h"
 #include "graph.h"
 
 enum {
@@ -47,7 +48,7 @@ static void measure_layers(struct window *w, const struct graph *g)
 		l->label_columns = int_max(l->label_columns, v->label_columns);
 		l->has_detail |= v->has_detail;
 		if (g->layout != GRAPH_TREE)
-			l->columns = int_max(l->columns, (int)text_columns(slice_of(v->heading)));
+			l->columns = int_max(l->columns, columns_in(v->heading));
 		for (const struct graph_vertex *other = g->vertex; other < v; other++)
 			if (other->layer == v->layer)
 				l->spacing = fmin(l->spacing, fabs(other->row - v->row));
@@ -56,7 +57,7 @@ static void measure_layers(struct window *w, const struct graph *g)
 		int a = g->vertex[e->from].layer, b = g->vertex[e->to].layer;
 		struct layer *l = &w->layer[int_min(a, b)];
 		if (a != b)
-			l->edge_columns = int_max(l->edge_columns, (int)text_columns(slice_of(e->label)));
+			l->edge_columns = int_max(l->edge_columns, columns_in(e->label));
 	}
 }
 
@@ -261,16 +262,9 @@ static bool try_ring(struct graph *g, int n, int w, int h, int gap)
 	struct rect r = g->area;
 	if (w > r.w || h > r.h || (h > 1 && 4 * n * w * h > r.w * r.h))
 		return false;
-	double turn = 2 * M_PI / n, widest = 1, lowest = 1; /* how far the outermost boxes reach on a unit circle */
-	if (n > 2) {
-		widest = fmax(sin(turn * floor(n / 4.0)), sin(turn * ceil(n / 4.0)));
-		lowest = -cos(turn * floor(n / 2.0));
-	}
-	double ry = (r.h - h) / (1 + lowest), rx = fmin((r.w - w) / 2.0 / widest, RING_ASPECT_MAX * ry + w);
 	for (struct graph_vertex *v = g->vertex; v < g->vertex + g->vertices; v++) {
-		double angle = n == 1 ? 0 : turn * (v->row - (n == 2 ? 0.5 : 0));
-		v->box = (struct rect){ r.x + nearest((r.w - w) / 2.0 + rx * sin(angle)),
-			r.y + nearest(n == 1 ? ry : ry * (1 - cos(angle))), v->row < n ? w : 0, h };
+		struct xy middle = xy_on_ring(r, w, h, n, v->row, RING_ASPECT_MAX);
+		v->box = (struct rect){ nearest(middle.x - w / 2.0), nearest(middle.y - h / 2.0), v->row < n ? w : 0, h };
 		for (const struct graph_vertex *other = g->vertex; v->box.w && other < v; other++)
 			if (other->box.w && too_close(other->box, v->box, gap))
 				return false;
@@ -297,9 +291,9 @@ static struct rect without_headings(const struct graph *g, struct rect r)
 {
 	int w = 0;
 	if (g->layout != GRAPH_TREE)
-		return r.h > 1 ? (struct rect){ r.x, r.y + 1, r.w, r.h - 1 } : r;
+		return r.h > 1 ? rect_below(r, 1) : r;
 	for (int i = 0; i < g->vertices; i++)
-		w = int_max(w, 1 + (int)text_columns(slice_of(g->vertex[i].heading)));
+		w = int_max(w, 1 + columns_in(g->vertex[i].heading));
 	w = int_min(w, r.w / 4);
 	return (struct rect){ r.x + w, r.y, r.w - w, r.h };
 }

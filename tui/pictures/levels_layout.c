@@ -20,7 +20,7 @@ static const double SIZE_LIMIT = 1e9;
 static int columns_of_key(const struct drawing_item *item, const char *key)
 {
 	char text[DRAWING_NAME];
-	return item && drawing_text(item_keys(item), key, text) ? (int)text_columns(slice_of(text)) : 0;
+	return item && drawing_text(item_keys(item), key, text) ? columns_in(text) : 0;
 }
 
 /* 0 if the key is missing or not positive. */
@@ -170,7 +170,7 @@ int levels_heading(const struct picture_view *v, const struct levels_part *part,
 	if (levels_heading_item(part, &heading))
 		return item_label(v, &heading, out);
 	picture_heading(v, part->name, out);
-	return (int)text_columns(slice_of(out));
+	return columns_in(out);
 }
 
 /* One shelf for each row. */

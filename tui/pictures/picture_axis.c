@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/compare.h"
 #include "base/text.h"
 #include "screen/overflow.h"
 #include "picture_layout.h"
@@ -194,7 +195,7 @@ static void draw_line(struct axis_painter *p, const struct axis_item *it)
 	int32_t c = is_hollow(p, it) ? sign(p, 0x254e, ':') : sign(p, 0x2503, '|');
 	if (it->r.x >= p->g->w)
 		return;
-	for (int y = it->r.y > 0 ? it->r.y : 0; y < it->r.y + it->r.h && y < p->g->h; y++) {
+	for (int y = int_max(it->r.y, 0); y < it->r.y + it->r.h && y < p->g->h; y++) {
 		int under = p->g->cells[y * p->g->w + it->r.x].look;
 		grid_put(p->g, it->r.x, y, under & LOOK_REVERSE ? under : line_look(p, it), c);
 	}
@@ -229,7 +230,7 @@ static void draw_head(struct axis_painter *p, const struct axis_item *it)
 {
 	if (it->label_x < 0)
 		return;
-	struct rect r = { it->label_x, it->r.y, it->columns + 2 < p->r.w ? it->columns + 2 : p->r.w, 1 };
+	struct rect r = { it->label_x, it->r.y, int_min(it->columns + 2, p->r.w), 1 };
 	int look = line_look(p, it) | (is_hollow(p, it) ? 0 : LOOK_REVERSE);
 	grid_fill(p->g, r, look, ' ');
 	overflow_text(p->g, r.x + 1, r.y, r.w - 2, look, it->label);
@@ -418,8 +419,8 @@ void picture_axis(const struct picture_view *v, struct rect r)
 int picture_axis_lines(const struct picture_view *v, int width)
 {
 	struct axis_layout *l = xcalloc(1, sizeof *l);
-	axis_lay_out(l, v, (struct rect){ 0, 0, width > AXIS_COLUMNS_MIN ? width : AXIS_COLUMNS_MIN, TALL });
-	int lines = l->lines > AXIS_LINES_MIN ? l->lines : AXIS_LINES_MIN;
+	axis_lay_out(l, v, (struct rect){ 0, 0, int_max(width, AXIS_COLUMNS_MIN), TALL });
+	int lines = int_max(l->lines, AXIS_LINES_MIN);
 	free(l);
 	return lines;
 }

@@ -2,6 +2,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/compare.h"
 #include "base/text.h"
 #include "screen/dots.h"
 #include "screen/overflow.h"
@@ -187,7 +188,7 @@ enum label_place { ON_LINE_PADDED, ABOVE, BELOW, ON_LINE, RIGHT, LEFT, OVER_OTHE
 
 static bool try_label(const struct canvas *c, const struct graph_edge *e, struct graph_step s, enum label_place where)
 {
-	int columns = (int)text_columns(slice_of(e->label)), padding = where == ON_LINE_PADDED;
+	int columns = columns_in(e->label), padding = where == ON_LINE_PADDED;
 	struct rect r = { s.x - (columns - 1) / 2 - padding, s.y + (where == BELOW) - (where == ABOVE),
 		columns + 2 * padding, 1 };
 	r.x = where == RIGHT ? s.x + 1 : where == LEFT ? s.x - columns : r.x;
@@ -349,7 +350,7 @@ int picture_graph_lines(const struct picture_view *view, int width)
 		struct graph *g = graph_read(view, panels.title[i]);
 		graph_assign_layers(g);
 		int lines = graph_lines(g, width / panels.count) + (*panels.title[i] != 0);
-		most = lines > most ? lines : most;
+		most = int_max(lines, most);
 		graph_free(g);
 	}
 	return most;

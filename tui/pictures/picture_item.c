@@ -194,7 +194,7 @@ int item_label(const struct picture_view *v, const struct drawing_item *item, ch
 		print_absence(v, node, item->label, names_role(item), out);
 	else
 		snprintf(out, ITEM_LABEL_MAX, "%s%s%s", sign[0], item->label, has_lied ? " (Byzantine)" : sign[1]);
-	return (int)text_columns(slice_of(out));
+	return columns_in(out);
 }
 
 static void draw_outline(struct grid *g, struct rect r, int look, bool closed)
@@ -231,7 +231,7 @@ static int count_lines(const char *text, int columns, int most)
 		word += n;
 	}
 	int lines = grid_count_lines(slice_of(text), columns);
-	return lines < most ? lines : most;
+	return int_min(lines, most);
 }
 
 /* Centres a text in the r.h lines of `r`. The last line takes all that is left. */
@@ -282,7 +282,7 @@ void item_block(const struct picture_view *v, const struct drawing_item *item, s
 	snprintf(both, sizeof both, "%s  %s", label, detail);
 	if (inside.h > 1 || !detailed) {
 		draw_texts(g, inside, look, label, detail);
-	} else if ((int)text_columns(slice_of(both)) <= inside.w) {
+	} else if (columns_in(both) <= inside.w) {
 		overflow_centred(g, inside.x, inside.y, inside.w, look, both);
 	} else {
 		overflow_centred(g, inside.x, inside.y, inside.w, look, label);

@@ -1,6 +1,7 @@
 /* picture_levels.c - a `levels` picture: named rows of blocks, some of them in boxes. */
 #include <stdlib.h>
 
+#include "base/compare.h"
 #include "base/text.h"
 #include "screen/overflow.h"
 #include "trace/reachability.h"
@@ -29,7 +30,7 @@ static void draw_row_name(const struct picture_view *v, const struct levels_part
 	r.h -= above;
 	int used = grid_wrapped(v->grid, r, heading_look(v, row), slice_of(name));
 	if (*detail && used < r.h)
-		grid_wrapped(v->grid, (struct rect){ r.x, r.y + used, r.w, r.h - used }, LOOK_PLAIN, slice_of(detail));
+		grid_wrapped(v->grid, rect_below(r, used), LOOK_PLAIN, slice_of(detail));
 	else if (*detail)
 		grid_put(v->grid, r.x + r.w, r.y, LOOK_DIM, grid_glyph(v->grid, GLYPH_ELLIPSIS));
 }
@@ -57,10 +58,10 @@ static int draw_arrow(const struct picture_view *v, const struct levels_block *b
 	char text[DRAWING_NAME];
 	const char *head = g->ascii ? "v" : "\xe2\x96\xbc";
 	drawing_text(item_keys(b->item), "arrow", text);
-	int w = (int)text_columns(slice_of(text)) + 6, right = g->clip.x + g->clip.w;
+	int w = columns_in(text) + 6, right = g->clip.x + g->clip.w;
 	x += (b->w - w) / 2;
 	x = x + w > right ? right - w : x;
-	return grid_printf(g, x < left ? left : x, y, -1, LOOK_YELLOW | LOOK_STRONG, " %s %s %s ", head, text, head);
+	return grid_printf(g, int_max(x, left), y, -1, LOOK_YELLOW | LOOK_STRONG, " %s %s %s ", head, text, head);
 }
 
 static void draw_shelf(const struct picture_view *v, const struct levels_layout *l, const struct levels_shelf *s,

@@ -44,3 +44,17 @@ void dots_line(struct grid *g, struct xy from, struct xy to, int look)
 	for (int i = 0; i <= steps; i++)
 		dots_put(g, xy_between(from, to, (double)i / steps), look);
 }
+
+struct xy xy_on_ring(struct rect r, int w, int h, int n, double index, double aspect)
+{
+	double turn = 2 * M_PI / n, angle = turn * (index - (n == 2 ? 0.5 : 0));
+	double widest = 1, lowest = 1; /* how far the outermost boxes reach on a unit circle */
+	if (n == 1)
+		return (struct xy){ r.x + r.w / 2.0, r.y + r.h / 2.0 };
+	if (n > 2) {
+		widest = fmax(sin(turn * floor(n / 4.0)), sin(turn * ceil(n / 4.0)));
+		lowest = -cos(turn * floor(n / 2.0));
+	}
+	double ry = (r.h - h) / (1 + lowest), rx = fmin((r.w - w) / 2.0 / widest, aspect * ry + w);
+	return (struct xy){ r.x + r.w / 2.0 + rx * sin(angle), r.y + h / 2.0 + ry * (1 - cos(angle)) };
+}

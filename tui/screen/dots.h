@@ -19,6 +19,9 @@ static inline struct xy xy_between(struct xy a, struct xy b, double part)
 	return (struct xy){ a.x + (b.x - a.x) * part, a.y + (b.y - a.y) * part };
 }
 
+/* The middle of box number `index` of `n` boxes, each `w` by `h`, on the largest ellipse that keeps them all inside the
+ * rectangle and is at most `aspect` times as wide as high. The first is at the top; an index may lie between two. */
+struct xy xy_on_ring(struct rect, int w, int h, int n, double index, double aspect);
 /* The cell that holds a position. Rounding errors, which differ between processors, do not change it. */
 struct rect xy_cell(struct xy);
 void dots_put(struct grid *, struct xy, int look);

@@ -27,6 +27,12 @@ struct rect {
 	int x, y, w, h;
 };
 
+/* The rectangle without its first lines. */
+static inline struct rect rect_below(struct rect r, int lines)
+{
+	return (struct rect){ r.x, r.y + lines, r.w, r.h - lines };
+}
+
 /* Removes that many lines from the top, or as many as it has, and returns them. */
 static inline struct rect rect_take_top(struct rect *r, int lines)
 {
@@ -89,6 +95,10 @@ void grid_look(struct grid *, struct rect, int look);
 void grid_frame(struct grid *, struct rect, int look, const char *title);
 /* A place to click at. Where two lie over each other, the later one counts. */
 void grid_spot(struct grid *, struct spot);
+static inline void grid_node_spot(struct grid *g, struct rect r, int node)
+{
+	grid_spot(g, (struct spot){ .r = r, .kind = SPOT_NODE, .value = node });
+}
 /* The spot there; NULL: none. Borrowed until the next is added. */
 const struct spot *grid_spot_at(const struct grid *, int x, int y);
 /* A style whose marks grid_styled understands; they hold a control character, which no text of a node can. */

@@ -1,5 +1,6 @@
 /* chart_table.c - a table of a lab's picture, with its title and legend. Of one that is too wide, it shows a failure's
  * subject and its neighbours, or else the columns that changed last. */
+#include <math.h>
 #include <stdlib.h>
 
 #include "base/compare.h"
@@ -186,7 +187,7 @@ static void draw_bars(const struct table *t, const struct chart_column *c)
 	int x = t->column->x + t->column->w;
 	double most = limit > 1 ? (double)limit : 1, room = t->r.x + t->r.w - x - LIMIT_LABEL_W;
 	for (int i = 0; i < c->cells; i++)
-		most = c->cell[i].amount > most ? c->cell[i].amount : most;
+		most = fmax(most, c->cell[i].amount);
 	for (int i = 0; i < t->shown_rows; i++) {
 		const struct chart_cell *cell = chart_cell(c, t->order[i]);
 		grid_fill(g, (struct rect){ x, t->row[t->order[i]].y, (int)(room * cell->amount / most), 1 },

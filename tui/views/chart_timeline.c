@@ -41,7 +41,7 @@ static bool is_bar(const struct chart_item *item)
 /* A tall bar has its label on two lines. */
 static int item_width(const struct timeline_plan *p, const struct chart_item *item)
 {
-	int w = (int)text_columns(slice_of(item->text.s)) + (item->evidence ? MARKS_W : 0);
+	int w = columns_in(item->text.s) + (item->evidence ? MARKS_W : 0);
 	if (is_bar(item) && p->bar_lines > 1 && w > WRAPPED_W)
 		w = w * 2 / 3;
 	return w + (is_bar(item) ? 4 : 5);
@@ -277,7 +277,7 @@ void chart_timeline_draw(const struct cluster_state *s, const struct observer *v
 		note = is_whole ? "" : utf8_or(s->g, "\u2026 more", "~ more");
 	chart_long_title(s->g, r, title, note, wraps);
 	int enough = p.lines * p.bar_lines + 2 * p.rows + AXIS_H + 1;
-	inside.h = inside.h < enough ? inside.h : enough;
+	inside.h = int_min(inside.h, enough);
 	if (p.items)
 		draw_items(&p, inside);
 	draw_legend(&p, (struct rect){ r.x, inside.y + inside.h, r.w, 1 });

@@ -38,7 +38,7 @@ static int32_t glyph(const struct canvas *c, int32_t utf8, char ascii)
 
 static void draw_lifeline(const struct canvas *c, int lane, int from_y, int life)
 {
-	int y = from_y > c->r.y ? from_y : c->r.y;
+	int y = int_max(from_y, c->r.y);
 	int32_t line = life == LIFE_UP ? grid_glyph(c->g, GLYPH_UP) : life == LIFE_PAUSED ? glyph(c, 0x250a, ':') : ' ';
 	grid_fill(c->g, (struct rect){ x_of(c, lane), y, 1, c->r.y + c->r.h - y }, life == LIFE_UP ? LOOK_DIM : LOOK_YELLOW,
 		line);
@@ -65,7 +65,7 @@ static void draw_title(const struct canvas *c, int lane, int y)
 	if (lane_is_node(c->s->lanes, lane)) {
 		status = node_status(c->s, lane);
 		status.look = *status.sign ? status.look : LOOK_BOLD;
-		grid_spot(c->g, (struct spot){ .r = r, .kind = SPOT_NODE, .value = lane });
+		grid_node_spot(c->g, r, lane);
 	}
 	buf_printf(&text, "%s%s%s", lane_name(c->s->lanes, lane), *status.sign ? " " : "", status.sign);
 	if (*status.word && (!*status.sign || columns_in(buf_cstr(&text)) + 1 + columns_in(status.word) <= w))
@@ -204,7 +204,7 @@ static void draw_delayed(const struct canvas *c, int i)
 	const struct excerpt_entry *m = &c->d->x->entry[i];
 	int side = direction(c, m), from = x_of(c, m->src) + side, y = y_of(c, c->d->place[i].row);
 	int w = network_label_width(m->altered ? "! " : "", m->label, "");
-	w = w < c->gap - 4 ? w : c->gap - 4;
+	w = int_min(w, c->gap - 4);
 	int lead = c->gap / 3 > w / 2 + 2 ? c->gap / 3 - w / 2 - 1 : 1, head = head_x(c, m);
 	const struct excerpt_entry *copies[DIAGRAM_COLUMNS];
 	if (!list_copies(c, c->d->place[i].copy_of, side, copies)) {

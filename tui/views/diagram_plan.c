@@ -1,6 +1,7 @@
 /* diagram_plan.c - gives each entry of an excerpt its row, and chooses the rows that are shown. */
 #include <stdlib.h>
 
+#include "base/compare.h"
 #include "diagram.h"
 
 enum { NEARBY = 256, PITCH_MAX = 3, SPACED_ROWS_MIN = 10, SMALL_SCREEN_ROWS = 14 };
@@ -55,7 +56,7 @@ static uint64_t span(int a, int b)
 /* The first row of this instant, below the earlier entries of `column`, in which all of `columns` are free. */
 static int take_row(struct packer *p, int column, uint64_t columns)
 {
-	int row = p->next_row[column] > p->instant_row ? p->next_row[column] : p->instant_row;
+	int row = int_max(p->next_row[column], p->instant_row);
 	while (p->used[row] & columns)
 		row++;
 	p->used[row] |= columns;
@@ -153,7 +154,7 @@ static int first_row_within(const struct diagram *d, int rows)
 static void choose_rows(struct diagram *d, int lines)
 {
 	int spaced = (lines + 1) / 2;
-	int rows = spaced > SMALL_SCREEN_ROWS ? spaced : SMALL_SCREEN_ROWS;
+	int rows = int_max(spaced, SMALL_SCREEN_ROWS);
 	d->first_row = spaced >= SPACED_ROWS_MIN ? first_row_within(d, rows) : -1;
 	if (d->first_row < 0)
 		d->first_row = first_row_within(d, lines);

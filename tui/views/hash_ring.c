@@ -169,7 +169,7 @@ static bool draw_label(const struct cluster_state *s, struct rect within, const 
 	static const int shifts[] = { 0, 1, -1 };
 	int w = (int)text_columns(text), direction = item->token || item->vacated ? -1 : 1;
 	double side = direction * sin(item->degrees * 2 * M_PI / FULL_TURN);
-	w = w < LABEL_MAX_W ? w : LABEL_MAX_W;
+	w = int_min(w, LABEL_MAX_W);
 	double left = (w - 1) * (1 - fmax(-1, fmin(1, 2 * side))) / 2; /* labels extend away from the ring */
 	int look = (item->vacated ? LOOK_RED : look_of(s, item->node)) | (filled ? LOOK_REVERSE | LOOK_STRONG : 0);
 	for (int step = 0; step < 6; step++)
@@ -231,7 +231,7 @@ static int draw_items(const struct hash_ring *ring, const struct cluster_state *
 static void draw_direction(struct grid *g, struct rect r, const struct ellipse *e)
 {
 	const char *text = utf8_or(g, "clockwise \xe2\x94\x81\xe2\x96\xb6", "clockwise ->");
-	int w = (int)text_columns(slice_of(text));
+	int w = columns_in(text);
 	struct rect at = xy_cell((struct xy){ e->centre.x - w / 2.0, e->centre.y - e->ry + 2 });
 	at.w = w;
 	if (is_blank(g, r, at))
@@ -274,7 +274,7 @@ static void draw_list(const struct hash_ring *ring, const struct cluster_state *
 		r.h -= lines;
 	}
 	buf_done(&text);
-	draw_legend(ring, s->g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 });
+	draw_legend(ring, s->g, rect_below(r, 1));
 }
 
 bool hash_ring_draw(const struct cluster_state *s, struct rect r)

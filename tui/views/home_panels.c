@@ -1,6 +1,7 @@
 /* home_panels.c - the home screen's panels: the next step, the latest failure and the selected lab. */
 #include <stdio.h>
 
+#include "base/compare.h"
 #include "course/course_text.h"
 #include "screen/overflow.h"
 #include "view_home.h"
@@ -139,7 +140,7 @@ static void draw_heading(const struct panel *p, struct grid *g, struct rect r)
 static int field_height(const struct field *f, int w)
 {
 	int lines = grid_count_lines(slice_of(f->text), w - (f->label ? LABEL_W : 0));
-	return lines < FIELD_MOST_H ? lines : FIELD_MOST_H;
+	return int_min(lines, FIELD_MOST_H);
 }
 
 /* Gives each field its number of lines. False if a field gets none. */
@@ -204,12 +205,13 @@ static int draw_fields(const struct panel *p, struct grid *g, struct rect r)
 	return y;
 }
 
-static void draw_test_mark(const struct home_test *t, struct grid *g, int x, int y)
+void home_draw_test_mark(struct grid *g, int x, int y, const struct home_test *t, bool here)
 {
 	if (t->passed || *t->verdict)
 		grid_put(g, x, y, t->passed ? LOOK_GREEN : LOOK_RED, grid_glyph(g, t->passed ? GLYPH_PASS : GLYPH_GONE));
 	else
-		grid_put(g, x, y, LOOK_DIM, '-');
+		grid_put(g, x, y, here ? LOOK_BOLD : LOOK_DIM,
+			here ? grid_glyph(g, GLYPH_CURSOR) : '-');
 }
 
 /* Each test has a line, with its title or the rule that it broke. */
@@ -219,11 +221,11 @@ static void list_tests(const struct home *h, struct grid *g, struct rect r, int 
 	for (int i = 0; i < h->tests; i++)
 		if ((int)strlen(h->test[i].test->id) > id_w)
 			id_w = (int)strlen(h->test[i].test->id);
-	id_w = id_w < TEST_ID_W ? id_w : TEST_ID_W;
+	id_w = int_min(id_w, TEST_ID_W);
 	for (int i = 0; i < h->tests; i++) {
 		const struct home_test *t = &h->test[i];
 		int x = r.x + i / rows * w, y = r.y + i % rows;
-		draw_test_mark(t, g, x, y);
+		home_draw_test_mark(g, x, y, t, false);
 		overflow_text(g, x + 2, y, id_w, LOOK_PLAIN, t->test->id);
 		overflow_text(g, x + id_w + 3, y, w - id_w - 4, LOOK_DIM, !t->passed && *t->rule ? t->rule : t->test->title);
 	}
@@ -244,7 +246,7 @@ static void flow_tests(const struct home *h, struct grid *g, struct rect r)
 			overflow_count(g, r.x + x, r.y + y, r.w - x, h->tests - i, "tests");
 			return;
 		}
-		draw_test_mark(&h->test[i], g, r.x + x, r.y + y);
+		home_draw_test_mark(g, r.x + x, r.y + y, &h->test[i], false);
 		overflow_text(g, r.x + x + 2, r.y + y, r.w - x - 2, LOOK_PLAIN, h->test[i].test->id);
 		x += w + 2;
 	}
@@ -286,7 +288,7 @@ void home_draw_panel(const struct home *h, enum home_panel which, struct grid *g
 		return;
 	describe(&p, h, which);
 	draw_heading(&p, g, r);
-	int y = draw_fields(&p, g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 });
+	int y = draw_fields(&p, g, rect_below(r, 1));
 	if (which == HOME_SELECTED)
 		draw_tests(h, g, (struct rect){ r.x, y, r.w, r.y + r.h - y });
 	arena_done(&p.arena);

@@ -1,6 +1,7 @@
 /* home_roadmap.c - the home screen's progress line, and its roadmap as a table or in columns. */
 #include <stdio.h>
 
+#include "base/compare.h"
 #include "course/course_text.h"
 #include "course/course_view.h"
 #include "learner/catalogue/catalogue.h"
@@ -127,7 +128,7 @@ static struct table plan_table(const struct home *h, struct rect r)
 {
 	int room = r.w - MAIN_W - 3;
 	return (struct table){ .home = h, .window = r, .has_electives = r.w >= STAGE_W + MAIN_W + ELECTIVES_LEAST_W,
-		.stage_w = room >= STAGE_W ? STAGE_W : room > STAGE_NARROW_W ? room : STAGE_NARROW_W };
+		.stage_w = room >= STAGE_W ? STAGE_W : int_max(room, STAGE_NARROW_W) };
 }
 
 static bool is_visible(const struct table *t, int y)
@@ -148,7 +149,7 @@ static int flow_labs(struct table *t, struct stage s, bool elective, struct rect
 			lines++;
 			x = 0;
 		}
-		struct rect name = { r.x + x, r.y + lines - 1, w < r.w ? w : r.w, 1 };
+		struct rect name = { r.x + x, r.y + lines - 1, int_min(w, r.w), 1 };
 		if (i == t->home->at)
 			t->selected_y = name.y;
 		if (is_visible(t, name.y)) {
@@ -192,7 +193,7 @@ static int flow_stage(struct table *t, struct stage s, int y)
 	lines = lines ? lines : 1;
 	if (t->has_electives) {
 		int more = flow_labs(t, s, true, (struct rect){ x + MAIN_W + 1, y, right - x - MAIN_W - 1, 0 });
-		return more > lines ? more : lines;
+		return int_max(more, lines);
 	}
 	if (t->home->at >= s.first && t->home->at < s.end)
 		return lines + flow_unfolded(t, s, y + lines);
@@ -221,7 +222,7 @@ static void draw_assignments(const struct home *h, const struct course *c, struc
 	int wide = 0, selected = 0;
 	for (int i = (int)c->n - 1; i >= 0; i--) {
 		int w = (int)strlen(c->assignments[i].name);
-		wide = w > wide ? w : wide;
+		wide = int_max(w, wide);
 		selected = home_find(h, c->assignments[i].lab_id) == h->at ? i : selected;
 	}
 	int hidden = selected < r.h ? 0 : selected + 1 - r.h, right = r.x + r.w - 1;
@@ -259,7 +260,7 @@ int home_table_height(const struct home *h, int w)
 	for (struct stage s = { 0 }; !t.has_electives && next_stage(h, &s);) {
 		int unfolded = flow_unfolded(&t, s, 0);
 		lines -= h->at >= s.first && h->at < s.end ? unfolded : 0;
-		most = unfolded > most ? unfolded : most;
+		most = int_max(unfolded, most);
 	}
 	return lines + most;
 }
@@ -310,7 +311,7 @@ static int flow_columns(const struct home *h, struct grid *g, struct rect r)
 		for (int i = s.first; i < s.end; i++, y++)
 			if (g)
 				draw_lab_line(h, i, g, (struct rect){ x, r.y + y, w, 1 });
-		height = y > height ? y : height;
+		height = int_max(y, height);
 	}
 	return height;
 }

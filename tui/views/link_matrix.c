@@ -1,4 +1,5 @@
 /* link_matrix.c - a table of all links between nodes, for what a line between the sides of a partition cannot show. */
+#include "base/compare.h"
 #include "base/shorten.h"
 #include "node_summary.h"
 
@@ -25,7 +26,7 @@ struct rect link_matrix_draw(const struct cluster_state *s, struct rect r)
 {
 	struct grid *g = s->g;
 	int nodes = s->lanes->nodes, step = column_width(s), w = HEAD_W + nodes * step;
-	w = w < LEAST_W ? LEAST_W : w;
+	w = int_max(w, LEAST_W);
 	if (r.w - w - GAP < PICTURE_LEAST_W || r.h < HEAD_H + nodes)
 		return r;
 	int left = r.x + r.w - w, y = r.y + HEAD_H;

@@ -142,7 +142,7 @@ void network_draw_card(const struct cluster_state *s, const struct network_layou
 	}
 	if (l->data)
 		draw_data(s, lane, line);
-	grid_spot(s->g, (struct spot){ .r = r, .kind = SPOT_NODE, .value = lane });
+	grid_node_spot(s->g, r, lane);
 	if (lane == s->d->node) {
 		s->g->cursor_x = r.x;
 		s->g->cursor_y = r.y;

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/compare.h"
 #include "base/shorten.h"
 #include "base/text.h"
 #include "screen/overflow.h"
@@ -179,10 +180,10 @@ static void draw_card(const struct cluster_state *s, const struct network_layout
 static bool place_cards(struct network_layout *l, const struct cluster_state *s, struct rect r, int lines,
 	struct card_size *size)
 {
-	int widest = r.w * 3 / 10 < CARD_MAX_W ? r.w * 3 / 10 : CARD_MAX_W;
+	int widest = int_min(r.w * 3 / 10, CARD_MAX_W);
 	widest = s->lanes->nodes > 4 ? widest * 3 / 4 : widest;
 	for (*size = (struct card_size){ .lines = lines, .framed = lines > 0 }; size->lines >= 0;) {
-		for (size->w = widest > CARD_MIN_W ? widest : CARD_MIN_W; size->w >= CARD_MIN_W; size->w--)
+		for (size->w = int_max(widest, CARD_MIN_W); size->w >= CARD_MIN_W; size->w--)
 			if (2 * (1 + size->lines + size->framed) + LINK_MIN_H <= r.h &&
 			    network_layout_cards(l, s, r, size->w, 1 + size->lines + size->framed))
 				return true;
@@ -288,7 +289,7 @@ bool network_draw_labelled(const struct cluster_state *s, struct rect r, struct 
 		struct card card;
 		read_card(&card, s, node);
 		int needed = card.lines > 1 && joined_width(s, &card) <= CARD_MIN_W - 2 ? 1 : card.lines;
-		lines = needed > lines ? needed : lines;
+		lines = int_max(needed, lines);
 	}
 	if (!place_cards(&l, s, r, lines, &size))
 		return false;

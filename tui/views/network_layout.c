@@ -1,6 +1,5 @@
 /* network_layout.c - places the nodes on an ellipse, with the largest cards that fit, or else in rows. */
-#include <math.h>
-
+#include "base/compare.h"
 #include "network.h"
 
 enum { CARD_MAX_W = 22, CARD_MIN_W = 12, CARD_USUAL_W = 17, CIRCLE_MAX = 32, ASPECT_MAX = 4 };
@@ -30,18 +29,7 @@ static void list_vertices(struct network_layout *l, const struct cluster_state *
 struct xy network_position(const struct network_layout *l, double index)
 {
 	const struct rect *card = &l->card[l->lane[0]];
-	int n = l->vertices;
-	double turn = 2 * M_PI / n, angle = turn * (index - (n == 2 ? 0.5 : 0));
-	double widest = 1, lowest = 1; /* how far the outermost cards reach on a unit circle */
-	if (n > 2) {
-		widest = fmax(sin(turn * floor(n / 4.0)), sin(turn * ceil(n / 4.0)));
-		lowest = -cos(turn * floor(n / 2.0));
-	}
-	double ry = (l->r.h - card->h) / (1 + lowest);
-	double rx = fmin((l->r.w - card->w) / 2.0 / widest, ASPECT_MAX * ry + card->w);
-	if (n == 1)
-		return (struct xy){ l->r.x + l->r.w / 2.0, l->r.y + l->r.h / 2.0 };
-	return (struct xy){ l->r.x + l->r.w / 2.0 + rx * sin(angle), l->r.y + card->h / 2.0 + ry * (1 - cos(angle)) };
+	return xy_on_ring(l->r, card->w, card->h, l->vertices, index, ASPECT_MAX);
 }
 
 static bool too_close(struct rect a, struct rect b)
@@ -80,7 +68,7 @@ static bool try_circle(struct network_layout *l, int w, bool timers, bool data)
 static bool try_cards(struct network_layout *l, bool timers, bool data)
 {
 	int widest = l->r.w * 3 / 10;
-	widest = widest > CARD_MAX_W ? CARD_MAX_W : widest < CARD_USUAL_W ? CARD_USUAL_W : widest;
+	widest = int_min(CARD_MAX_W, int_max(widest, CARD_USUAL_W));
 	for (int w = widest; w >= CARD_MIN_W; w--)
 		if (try_circle(l, w, timers, data))
 			return true;

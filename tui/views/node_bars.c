@@ -32,7 +32,7 @@ static void draw_name(const struct cluster_state *s, const struct performance *p
 	bool is_bottleneck = p->node[node].strain == STRAIN_BOTTLENECK;
 	int look = is_bottleneck ? LOOK_RED | LOOK_REVERSE | LOOK_STRONG : LOOK_BOLD;
 	grid_str(s->g, r.x + 1, r.y, r.w - 1, look, lane_name(s->lanes, node));
-	grid_spot(s->g, (struct spot){ .r = { r.x, r.y, r.w, 1 }, .kind = SPOT_NODE, .value = node });
+	grid_node_spot(s->g, (struct rect){ r.x, r.y, r.w, 1 }, node);
 }
 
 static void draw_bar(struct grid *g, const struct node_performance *n, struct rect r)

@@ -28,7 +28,7 @@ struct pen {
 
 static bool put(struct pen *p, int look, const char *text)
 {
-	int w = (int)text_columns(slice_of(text));
+	int w = columns_in(text);
 	p->full |= p->x + w > p->end;
 	if (p->full)
 		return false;
@@ -61,7 +61,7 @@ static void put_node(struct pen *p, int node, enum node_form form)
 	if (!put(p, look, text)) {
 		p->omitted++;
 	} else if (p->draws) {
-		grid_spot(p->s->g, (struct spot){ .r = { x, p->y, p->x - 2 - x, 1 }, .kind = SPOT_NODE, .value = node });
+		grid_node_spot(p->s->g, (struct rect){ x, p->y, p->x - 2 - x, 1 }, node);
 		if (node == p->s->d->node) {
 			p->s->g->cursor_x = x;
 			p->s->g->cursor_y = p->y;
@@ -119,7 +119,7 @@ static lane_set find_absent(const struct cluster_state *s, struct rect picture)
 		snprintf(text, sizeof text, "%s %s", lane_name(s->lanes, node), node_status(s, node).word);
 		struct rect r = grid_find_word(s->g, picture, text);
 		if (r.w)
-			grid_spot(s->g, (struct spot){ .r = r, .kind = SPOT_NODE, .value = node });
+			grid_node_spot(s->g, r, node);
 		found |= r.w ? lane_bit(node) : 0;
 	}
 	return found;

@@ -103,7 +103,8 @@ static void put_exchange(struct pen *p, int column_w, const struct experiment_li
 {
 	const struct board_ask *ask = line->ask;
 	const char *dots = utf8_or(p->s->g, "\u2026", "?");
-	put(p, LOOK_DIM, "%s", line->kind == EXPERIMENT_REPLY ? "reply of " : utf8_or(p->s->g, "client \u25b8 ", "client > "));
+	put(p, LOOK_DIM, "%s",
+		line->kind == EXPERIMENT_REPLY ? "reply of " : utf8_or(p->s->g, "client \u25b8 ", "client > "));
 	int names_x = p->x, end = p->end;
 	put_names(p, line->nodes);
 	p->x = p->x < names_x + 5 ? names_x + 5 : p->x + 2;

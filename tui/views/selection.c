@@ -17,7 +17,7 @@ void selection_add_names(struct dash *d, struct grid *g, struct rect r)
 	for (int node = 0; node < l->nodes; node++) {
 		struct rect name = grid_find_word(g, r, lane_name(l, node));
 		if (name.w)
-			grid_spot(g, (struct spot){ .r = name, .kind = SPOT_NODE, .value = node });
+			grid_node_spot(g, name, node);
 	}
 }
 

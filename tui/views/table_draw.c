@@ -163,7 +163,6 @@ void table_draw(const struct table *t)
 			if (c->w)
 				draw_cell(t, (struct rect){ c->x, top, c->w - 1, t->size.tall }, &c->cell[row]);
 		if (row < t->nodes)
-			grid_spot(t->g, (struct spot){ .r = { t->r.x, top, t->r.w, t->size.pitch }, .kind = SPOT_NODE,
-				.value = row });
+			grid_node_spot(t->g, (struct rect){ t->r.x, top, t->r.w, t->size.pitch }, row);
 	}
 }

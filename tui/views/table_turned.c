@@ -28,7 +28,7 @@ static void draw_node(const struct table *t, int node, struct rect r)
 		grid_put(t->g, r.x, r.y + 1, look, '0' + number % 10);
 	}
 	grid_str(t->g, r.x, r.y + 2, 1, look & ~LOOK_REVERSE, node_status(s, node).sign);
-	grid_spot(t->g, (struct spot){ .r = r, .kind = SPOT_NODE, .value = node });
+	grid_node_spot(t->g, r, node);
 }
 
 static void draw_nodes(struct turned_table *turned)

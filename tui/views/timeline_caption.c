@@ -1,5 +1,6 @@
 #include "timeline_caption.h"
 
+#include "base/compare.h"
 #include "base/text.h"
 #include "trace/rows.h"
 #include "node_summary.h"
@@ -124,9 +125,9 @@ void timeline_caption(struct dash *d, struct grid *g, struct rect r, int x, int6
 	int w = 0, end = r.x + r.w;
 	for (int i = 0; i < TIMELINE_CAPTION_H; i++) {
 		int needed = (int)text_columns(buf_as_slice(&line[i].text));
-		w = needed > w ? needed : w;
+		w = int_max(needed, w);
 	}
-	int left = x + w <= end ? x : end - w > r.x ? end - w : r.x;
+	int left = x + w <= end ? x : int_max(end - w, r.x);
 	for (int i = 0, y = r.y; i < TIMELINE_CAPTION_H; i++) {
 		if (line[i].text.n && y < r.y + r.h)
 			grid_text(g, left, y++, end - left, line[i].look, buf_as_slice(&line[i].text));

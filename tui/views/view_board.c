@@ -95,7 +95,8 @@ static uint64_t priority_of(const struct table *t, int column, int divergent)
 	bool is_held = false;
 	for (int node = 0; node < b->nodes; node++) {
 		const struct board_cell *cell = board_cell(b, node, column);
-		age = cell->since_ms > age ? cell->since_ms : age;
+		if (cell->since_ms > age)
+			age = cell->since_ms;
 		is_held |= cell->held != HELD_NOT;
 	}
 	if (!is_held)

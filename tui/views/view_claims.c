@@ -66,7 +66,7 @@ void view_demo_claims(const struct dash *d, struct grid *g, struct rect r)
 	int pitch = r.h > 2 * t.lines ? 2 : 1;
 	int spare = r.h - 1 - pitch * t.lines > 0;
 	if (t.cells)
-		view_claims(g, (struct rect){ r.x, r.y + spare, r.w, r.h - spare }, &t, pitch);
+		view_claims(g, rect_below(r, spare), &t, pitch);
 }
 
 struct rect view_demo_claims_below(const struct dash *d, struct grid *g, struct rect r)

@@ -36,7 +36,7 @@ static void draw_nodes(const struct cluster_state *s, struct rect r, struct rect
 	int x = r.x, hidden = s->lanes->nodes - lane_set_count(named | lane_bit(s->d->node));
 	if (!(named >> s->d->node & 1)) {
 		x = grid_str(g, x, r.y, left, LOOK_BOLD, lane_name(s->lanes, s->d->node)) + 1;
-		grid_spot(g, (struct spot){ .r = { r.x, r.y, x - 1 - r.x, 1 }, .kind = SPOT_NODE, .value = s->d->node });
+		grid_node_spot(g, (struct rect){ r.x, r.y, x - 1 - r.x, 1 }, s->d->node);
 	}
 	if (hidden > 0)
 		overflow_count(g, x, r.y, r.x + left - x, hidden, hidden > 1 ? "nodes" : "node");

@@ -1,4 +1,5 @@
 /* view_commands.c - the tc, nft and docker commands of a run, with the selected one in full. */
+#include "base/compare.h"
 #include "base/shorten.h"
 #include "model/list.h"
 #include "screen/overflow.h"
@@ -11,8 +12,8 @@ static void draw_line(struct dash *d, struct grid *g, struct rect r, const struc
 	const char *who = e->src >= 0 ? lane_name(source_lanes(d->source), e->src) : "";
 	char room[SHORT_NAME_MAX + 1];
 	int name_w = lanes_name_width(source_lanes(d->source));
-	name_w = name_w < NAME_LEAST_W ? NAME_LEAST_W : name_w;
-	name_w = name_w > NAME_MOST_W ? NAME_MOST_W : name_w;
+	name_w = int_max(name_w, NAME_LEAST_W);
+	name_w = int_min(name_w, NAME_MOST_W);
 	struct buf summary = BUF_EMPTY;
 	int x = grid_printf(g, r.x + 1, r.y, -1, LOOK_DIM, "%10.3f ", (double)e->t_ns / 1e9);
 	x = grid_printf(g, x + 1, r.y, -1, LOOK_BOLD, "%-*s ", name_w, shorten_name(room, who, name_w));
@@ -43,7 +44,7 @@ static int draw_selected_command(struct dash *d, struct grid *g, struct rect r)
 	int lines = draw_script(g, (struct rect){ .w = r.w - 4 }, e->text), most = r.h * 2 / 3 - 2;
 	if (lines <= 1 && (int)e->text.n < r.w - 24)
 		return 0;
-	int shown = lines < most ? lines : most;
+	int shown = int_min(lines, most);
 	struct rect box = { r.x, r.y + r.h - shown - 2, r.w, shown + 2 };
 	grid_frame(g, box, LOOK_DIM, shown < lines ? "the selected command (Enter shows the rest)" :
 		"the selected command");

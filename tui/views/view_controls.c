@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/compare.h"
 #include "base/text.h"
 #include "input/action.h"
 #include "model/cluster_pictures.h"
@@ -42,7 +43,7 @@ void view_menu(const struct dash *d, struct grid *g, struct rect room)
 {
 	const struct menu *m = &d->menu;
 	int most = m->of_messages ? room.h / 3 : room.h - 2; /* the effect of each message must be seen */
-	int shown = m->items < most ? m->items : most, first = m->at < shown ? 0 : m->at - shown + 1;
+	int shown = int_min(m->items, most), first = m->at < shown ? 0 : m->at - shown + 1;
 	int w = m->of_messages ? room.w : MENU_W;
 	struct rect r = { room.x + room.w - w, room.y + room.h - shown - 2, w, shown + 2 };
 	overflow_cover(g, r);
@@ -62,7 +63,7 @@ void view_menu(const struct dash *d, struct grid *g, struct rect room)
 static void draw_message(const struct dash *d, struct grid *g, int y)
 {
 	int x = d->message_bad ? 3 : 1, lines = grid_count_lines(slice_of(d->message), g->w - 1 - x);
-	lines = lines < MESSAGE_LINES ? lines : MESSAGE_LINES;
+	lines = int_min(lines, MESSAGE_LINES);
 	struct rect r = { x, y - lines + 1, g->w - 1 - x, lines };
 	grid_fill(g, (struct rect){ 0, r.y, g->w, r.h }, LOOK_PLAIN, ' ');
 	if (d->message_bad)
@@ -120,7 +121,7 @@ static void add_selection(struct footer *f, struct dash *d)
 	int x = f->x;
 	grid_put(f->g, x, f->y, LOOK_BOLD | LOOK_REVERSE, grid_glyph(f->g, GLYPH_CURSOR));
 	f->x = grid_str(f->g, x + 1, f->y, -1, LOOK_BOLD | LOOK_REVERSE, lane_name(source_lanes(d->source), d->node)) + 1;
-	grid_spot(f->g, (struct spot){ .r = { x, f->y, f->x - x, 1 }, .kind = SPOT_NODE, .value = d->node });
+	grid_node_spot(f->g, (struct rect){ x, f->y, f->x - x, 1 }, d->node);
 	add_key(f, 'm', "m", "menu");
 }
 

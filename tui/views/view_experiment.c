@@ -112,7 +112,7 @@ static void draw_checks(struct dash *d, struct grid *g, struct rect *r, bool is_
 	const struct experiment_result *result = experiment_result(d);
 	int label_w = 0;
 	for (size_t i = 0; i < x->checks_n; i++)
-		label_w = int_min(int_max(label_w, (int)text_columns(slice_of(x->check[i].label))), r->w * 2 / 3);
+		label_w = int_min(int_max(label_w, columns_in(x->check[i].label)), r->w * 2 / 3);
 	for (size_t i = 0; i < x->checks_n; i++) {
 		struct rect cell = { r->x + label_w + 3, r->y, r->w - label_w - 4, 1 };
 		struct buf text = BUF_EMPTY;

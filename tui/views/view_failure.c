@@ -1,5 +1,6 @@
 #include "view_findings.h"
 
+#include "base/compare.h"
 #include "base/markdown.h"
 #include "model/failure_screen.h"
 #include "screen/overflow.h"
@@ -195,7 +196,7 @@ static void draw_rule(struct dash *d, struct grid *g, struct rect r)
 	take_lines(&r, 1);
 	const char *rest = buf_cstr(&text);
 	int lines = draw_styled(g, (struct rect){ 0 }, rest), last = lines > r.h ? lines - r.h : 0;
-	d->scroll = d->scroll < last ? d->scroll : last;
+	d->scroll = int_min(d->scroll, last);
 	for (int i = 0; i < d->scroll; i++)
 		rest += strcspn(rest, "\n") + 1;
 	draw_styled(g, r, rest);
@@ -211,7 +212,7 @@ bool view_failure(struct dash *d, struct grid *g, struct rect r)
 		return false;
 	r = (struct rect){ r.x + 1, r.y, r.w - 2, r.h };
 	take_lines(&r, view_verdict_banner(d, g, r));
-	r.w = r.w < TEXT_W_MAX ? r.w : TEXT_W_MAX;
+	r.w = int_min(r.w, TEXT_W_MAX);
 	(is_rule ? draw_rule : draw_summary)(d, g, r);
 	return true;
 }

@@ -1,6 +1,7 @@
 /* view_help.c - the help screen: the view's own keys, how to change a run, and then the other keys. */
 #include <stdio.h>
 
+#include "base/compare.h"
 #include "input/action.h"
 #include "model/failure_screen.h"
 #include "model/lesson.h"
@@ -116,7 +117,7 @@ void view_help(struct dash *d, struct grid *g, struct rect r)
 	grid_frame(g, r, LOOK_BOLD, title);
 	add_all(&count, d);
 	int last = count.lines > count.r.h ? count.lines - count.r.h : 0;
-	d->scroll = d->scroll < last ? d->scroll : last;
+	d->scroll = int_min(d->scroll, last);
 	overflow_scroll(g, (struct rect){ r.x, r.y + 1, r.w, r.h - 2 }, d->scroll > 0, d->scroll < last);
 	add_all(&(struct page){ g, count.r, d->scroll, 0 }, d);
 }

@@ -23,5 +23,7 @@ enum home_panel { HOME_NEXT, HOME_FAILURE, HOME_SELECTED };
 /* The number of lines with which the next step or the failure is complete, including the heading. */
 int home_panel_height(const struct home *, enum home_panel, int w);
 void home_draw_panel(const struct home *, enum home_panel, struct grid *, struct rect);
+/* Passed, failed or not run; `here` points at a test that has not run. */
+void home_draw_test_mark(struct grid *, int x, int y, const struct home_test *, bool here);
 
 #endif

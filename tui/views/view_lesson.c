@@ -187,7 +187,7 @@ static void draw_passed_picture(struct dash *d, struct grid *g, struct rect r)
 	grid_printf(g, r.x + 1, r.y, r.w - 2, LOOK_DIM, "Your nodes at the end of the test \"%s\" (o opens the run):",
 		source_meta(d->source, STORE_TEST));
 	d->on_page = true;
-	view_cluster(d, g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 });
+	view_cluster(d, g, rect_below(r, 1));
 	d->on_page = false;
 	g->spots_n = spots;
 	if (is_nearly_empty(g, r))

@@ -1,6 +1,7 @@
 /* view_logs.c - the nodes' log lines, each node in its colour, with the faults as rules between them. */
 #include <stdio.h>
 
+#include "base/compare.h"
 #include "base/shorten.h"
 #include "screen/overflow.h"
 #include "view_list.h"
@@ -21,7 +22,7 @@ static int node_look(const struct layout *l, int lane)
 
 static struct rect text_area(const struct layout *l, const struct event *e, int y)
 {
-	int right = l->r.x + l->r.w, lines = l->r.h < WRAPPED_LINES ? l->r.h : WRAPPED_LINES;
+	int right = l->r.x + l->r.w, lines = int_min(l->r.h, WRAPPED_LINES);
 	if (e->kind != EVENT_LOG)
 		return (struct rect){ l->name_x, y, right - l->name_x - RULE_LEAST_W, lines };
 	if (l->column_w && lane_is_node(source_lanes(l->d->source), e->src))
@@ -68,7 +69,7 @@ static void draw_fault(const struct layout *l, struct grid *g, struct rect r, co
 	int32_t line = g->ascii ? '=' : DOUBLE_LINE;
 	draw_time(l, g, r.y, look, e);
 	grid_wrapped(g, text_area(l, e, r.y), look | LOOK_STRONG, text);
-	grid_look(g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 }, look);
+	grid_look(g, rect_below(r, 1), look);
 	while (x > l->name_x && x <= g->w && g->cells[r.y * g->w + x - 1].c == ' ')
 		x--;
 	grid_fill(g, (struct rect){ x + 1, r.y, r.x + r.w - x - 1, 1 }, look, line);
@@ -128,7 +129,7 @@ static struct layout plan_layout(struct dash *d, struct rect r)
 	struct layout l = { .d = d, .r = { r.x, r.y, r.w - 1, r.h } };
 	l.time_w = snprintf(NULL, 0, "%.3f", (double)dash_end_ns(d) / (double)NS_PER_S);
 	l.name_x = r.x + MARGIN + l.time_w + 2;
-	l.text_x = l.name_x + (lanes_name_width(lanes) < NAME_MOST_W ? lanes_name_width(lanes) : NAME_MOST_W) + 2;
+	l.text_x = l.name_x + int_min(lanes_name_width(lanes), NAME_MOST_W) + 2;
 	return l;
 }
 

@@ -1,4 +1,5 @@
 /* view_network.c - the Network view: the picture, the panel, and a line that lists what the picture leaves out. */
+#include "base/compare.h"
 #include "network.h"
 
 enum { PANEL_MIN_W = 22, PANEL_MAX_W = 40, PANEL_FROM_W = 50, REQUESTS_FROM_H = 18, REQUESTS = 3 };
@@ -38,7 +39,7 @@ int draw_traffic_notice(struct dash *d, struct grid *g, struct rect r)
 	if (!note)
 		return 0;
 	int lines = grid_count_lines(note->text, r.w - 2);
-	lines = lines < r.h / 4 ? lines : r.h / 4;
+	lines = int_min(lines, r.h / 4);
 	grid_wrapped(g, (struct rect){ r.x + 1, r.y + r.h - lines, r.w - 2, lines }, LOOK_YELLOW, note->text);
 	return lines;
 }
@@ -69,7 +70,7 @@ void view_network(struct dash *d, struct grid *g, struct rect r)
 		draw_client_requests(&s, (struct rect){ r.x, r.y + r.h, r.w, REQUESTS });
 	}
 	int panel_w = r.w * 3 / 10, top = r.h >= REQUESTS_FROM_H;
-	panel_w = panel_w < PANEL_MIN_W ? PANEL_MIN_W : panel_w > PANEL_MAX_W ? PANEL_MAX_W : panel_w;
+	panel_w = int_max(PANEL_MIN_W, int_min(panel_w, PANEL_MAX_W));
 	if (r.w < PANEL_FROM_W)
 		panel_w = 0;
 	struct rect picture = { r.x + 1, r.y + top, r.w - 2 - (panel_w ? panel_w + 2 : 0), r.h - 1 - top };

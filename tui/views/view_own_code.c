@@ -25,5 +25,5 @@ struct rect view_own_code(const struct dash *d, struct grid *g, struct rect r)
 	if (is_broken)
 		h += grid_wrapped(g, (struct rect){ r.x + 1, r.y + h, r.w - 2, r.h / 3 }, LOOK_RED,
 			buf_as_slice(&d->code->error));
-	return (struct rect){ r.x, r.y + h, r.w, r.h - h };
+	return rect_below(r, h);
 }

@@ -5,11 +5,6 @@
 
 enum { GAP = 3, STRIP_CELL_W = 25, STRIP_SHARE = 5, SPACED_H = 12, CHART_H_MAX = 6 };
 
-static struct rect below(struct rect r, int lines)
-{
-	return (struct rect){ r.x, r.y + lines, r.w, r.h - lines };
-}
-
 /* Draws the text at the left of `line` if it fits whole, and removes that room. Empties the text. */
 static bool add_phrase(struct grid *g, struct rect *line, int look, struct buf *text)
 {
@@ -90,7 +85,8 @@ void view_performance(struct dash *d, struct grid *g, struct rect r)
 		return;
 	r = (struct rect){ r.x + 1, r.y, r.w - 2, r.h };
 	int spacing = r.h >= SPACED_H && r.h >= p.nodes + 5;
-	struct rect figures = below(r, spacing), finding = below(figures, 1), bars = below(finding, 1 + spacing);
+	struct rect figures = rect_below(r, spacing), finding = rect_below(figures, 1);
+	struct rect bars = rect_below(finding, 1 + spacing);
 	draw_figures(g, &figures, &p);
 	draw_finding(&s, &finding, &p);
 	draw_activities(&s, finding, &p);
@@ -118,5 +114,5 @@ struct rect view_performance_strip(struct dash *d, struct grid *g, struct rect r
 	if (p.node[p.worst].strain == STRAIN_BOTTLENECK)
 		draw_finding(&s, &line, &p);
 	draw_figures(g, &line, &p);
-	return below(r, 1 + rows);
+	return rect_below(r, 1 + rows);
 }

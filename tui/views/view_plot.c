@@ -58,7 +58,7 @@ static void draw_bar(const struct canvas *c, struct rect r, int look, double fra
 {
 	int height = 2 + (int)(fmin(1, fraction) * (r.h * LEVELS - 3));
 	for (int y = r.y + r.h - 1; y >= r.y && height > 0; y--, height -= LEVELS) {
-		int level = height < LEVELS ? height : LEVELS;
+		int level = int_min(height, LEVELS);
 		grid_put(c->g, r.x, y, look, !c->g->ascii ? 0x2580 + level : level > LEVELS / 2 ? '#' : 'o');
 	}
 }
@@ -247,7 +247,7 @@ static void draw_node(const struct canvas *c, int y, int node)
 {
 	const struct plot_cell *row = plot_row(&c->w, node);
 	draw_name(c, y, LOOK_BOLD, lane_name(c->w.plot->lanes, node));
-	grid_spot(c->g, (struct spot){ .r = { c->x - 5, y, 4, 1 }, .kind = SPOT_NODE, .value = node });
+	grid_node_spot(c->g, (struct rect){ c->x - 5, y, 4, 1 }, node);
 	draw_absences(c, y, node, false);
 	for (int i = 0; i < c->w.columns; i++) {
 		bool only_waits = plot_failures(&row[i]) == (uint32_t)row[i].doomed;

@@ -1,5 +1,6 @@
 #include "view_findings.h"
 
+#include "base/compare.h"
 #include "model/failure_screen.h"
 #include "model/sharing.h"
 #include "verdict/live_report.h"
@@ -13,11 +14,6 @@ bool rules_are_checked(const struct dash *d)
 {
 	const json_t *report = source_live_report(d->source);
 	return json_array_size(json_get(report, "checks")) > 0 || json_get(report, "test");
-}
-
-static struct rect below(struct rect r, int lines)
-{
-	return (struct rect){ r.x, r.y + lines, r.w, r.h - lines };
 }
 
 /* The key is not offered on a demo's web page. */
@@ -55,14 +51,14 @@ struct rect view_rules_line(struct dash *d, struct grid *g, struct rect r)
 	struct buf remark = BUF_EMPTY;
 	if (violation && d->view != VIEW_SCORE) {
 		draw_rule(d, g, (struct rect){ r.x, r.y, r.w, 1 }, violation);
-		r = below(r, 1);
+		r = rect_below(r, 1);
 	}
 	if (violation && !dash_has_twin(d))
 		violation_print_excuse(&remark, violation);
 	else if (!violation && d->view != VIEW_SCORE && dash_is_improvised(d))
 		print_stopped(&remark, json_get(source_live_report(d->source), "checks"));
 	if (remark.n)
-		r = below(r, grid_wrapped(g, (struct rect){ r.x + 1, r.y, r.w - 2, EXCUSE_LINES }, LOOK_YELLOW,
+		r = rect_below(r, grid_wrapped(g, (struct rect){ r.x + 1, r.y, r.w - 2, EXCUSE_LINES }, LOOK_YELLOW,
 			buf_as_slice(&remark)));
 	buf_done(&remark);
 	return r;
@@ -89,9 +85,9 @@ bool view_rules(struct dash *d, struct grid *g, struct rect r)
 	live_report_print_checks(&text, so_far);
 	if (json_array_size(json_get(so_far, "checks")) > 0)
 		buf_str(&text, "No rule has been broken so far. A live run is not graded.\n");
-	r = (struct rect){ r.x + 2, r.y + 1, r.w - 4 < TEXT_W_MAX ? r.w - 4 : TEXT_W_MAX, r.h - 1 };
+	r = (struct rect){ r.x + 2, r.y + 1, int_min(r.w - 4, TEXT_W_MAX), r.h - 1 };
 	for (const char *line = buf_cstr(&text); *line && r.h > 0; line += strcspn(line, "\n") + 1)
-		r = below(r, grid_wrapped(g, r, LOOK_PLAIN, (struct slice){ line, strcspn(line, "\n") }) + 1);
+		r = rect_below(r, grid_wrapped(g, r, LOOK_PLAIN, (struct slice){ line, strcspn(line, "\n") }) + 1);
 	json_decref(so_far);
 	buf_done(&text);
 	return true;

@@ -1,4 +1,5 @@
 /* view_share_address.c - the screen from which the class joins a shared run. */
+#include "base/compare.h"
 #include "screen/theme.h"
 #include "serve/share_link.h"
 #include "view_audience.h"
@@ -15,7 +16,7 @@ struct qr_layout {
 /* As large as possible. Without half blocks, a module needs whole cells. */
 static struct qr_layout qr_layout_in(const json_t *code, struct rect r, bool is_ascii)
 {
-	int modules = (int)json_array_size(code), room = r.w < 2 * r.h ? r.w : 2 * r.h;
+	int modules = (int)json_array_size(code), room = int_min(r.w, 2 * r.h);
 	int scale = modules ? room / (modules + 2 * QR_MARGIN) : 0;
 	scale -= is_ascii ? scale % 2 : 0;
 	return (struct qr_layout){ code, scale, scale * (modules + 2 * QR_MARGIN) };

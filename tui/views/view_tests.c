@@ -5,14 +5,7 @@
 #include "course/course_view.h"
 #include "model/dash.h"
 #include "screen/overflow.h"
-
-static void put_mark(struct grid *g, int x, int y, const struct home_test *t, bool here)
-{
-	if (t->passed || *t->verdict)
-		grid_put(g, x, y, t->passed ? LOOK_GREEN : LOOK_RED, grid_glyph(g, t->passed ? GLYPH_PASS : GLYPH_GONE));
-	else
-		grid_put(g, x, y, here ? LOOK_BOLD : LOOK_DIM, here ? grid_glyph(g, GLYPH_CURSOR) : '-');
-}
+#include "view_home.h"
 
 /* The first line of a list that does not fit: the last test that has ended is in the middle. */
 static int first_shown(const struct home *h, int lines)
@@ -36,7 +29,7 @@ void view_tests(const struct home *h, struct grid *g, struct rect r, const char 
 		const struct test *t = h->test[i].test;
 		bool shown = strcmp(t->id, here) == 0;
 		int y = r.y + 1 + i - first;
-		put_mark(g, r.x, y, &h->test[i], shown);
+		home_draw_test_mark(g, r.x, y, &h->test[i], shown);
 		grid_printf(g, r.x + 2, y, r.w - 3, shown ? LOOK_BOLD : LOOK_PLAIN, "%*s %s", course_followed() ? 5 : 3,
 			points_text(course_test_points(lab->lab, t)).s, t->id);
 	}
@@ -47,7 +40,7 @@ void view_tests_line(const struct home *h, struct grid *g, struct rect r, const 
 	const struct home_lab *lab = &h->lab[h->at];
 	int x = grid_printf(g, r.x, r.y, r.w, LOOK_BOLD, "%s ", lab->lab->id);
 	for (int i = 0; i < h->tests && x < r.x + r.w; i++)
-		put_mark(g, x++, r.y, &h->test[i], strcmp(h->test[i].test->id, here) == 0);
+		home_draw_test_mark(g, x++, r.y, &h->test[i], strcmp(h->test[i].test->id, here) == 0);
 	grid_printf(g, x, r.y, r.x + r.w - x, LOOK_PLAIN, " %d of %d, %s points", lab->tried, h->tests,
 		points_text(lab->earned).s);
 }

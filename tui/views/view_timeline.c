@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "base/compare.h"
 #include "base/shorten.h"
 #include "base/text.h"
 #include "export/axis_scale.h"
@@ -75,7 +76,7 @@ static void draw_name(const struct timeline *t, int y, int look, const char *nam
 /* If it fits whole: in the middle of the widest stretch of a band that no evidence will cover. */
 static bool draw_label(const struct timeline *t, struct rect r, int look, const char *label)
 {
-	int w = (int)text_columns(slice_of(label)) + 2, best_x = r.x, best_w = 0;
+	int w = columns_in(label) + 2, best_x = r.x, best_w = 0;
 	for (int x = r.x, from = r.x; x < r.x + r.w; x++) {
 		if (t->cited[x - t->scale.x]) {
 			from = x + 1;
@@ -214,8 +215,7 @@ static void draw_nodes(struct timeline *t)
 		int y = t->top + node * t->pitch, middle = y + (t->tall - 1) / 2;
 		char room[SHORT_NAME_MAX + 1];
 		draw_name(t, middle, LOOK_BOLD, shorten_name(room, lane_name(source_lanes(t->d->source), node), NAME_W - 1));
-		grid_spot(t->g, (struct spot){ .r = { t->scale.x - NAME_W, middle, NAME_W - 1, 1 }, .kind = SPOT_NODE,
-			.value = node });
+		grid_node_spot(t->g, (struct rect){ t->scale.x - NAME_W, middle, NAME_W - 1, 1 }, node);
 		find_evidence(t, node);
 		draw_band(t, &t->d->survey.periods.row[node], y, t->tall);
 		draw_evidence(t, y, t->tall);
@@ -313,7 +313,7 @@ static int choose_heights(struct timeline *t, int h, int extras)
 	}
 	t->tall = t->pitch = 1;
 	if (t->nodes + extras + 1 > room) /* one line for the caption, and one that counts the other nodes */
-		t->nodes = room - extras - 2 > 1 ? room - extras - 2 : 1;
+		t->nodes = int_max(room - extras - 2, 1);
 	return 1;
 }
 

@@ -1,5 +1,6 @@
 #include "view_findings.h"
 
+#include "base/compare.h"
 #include "base/text.h"
 #include "model/failure_screen.h"
 #include "node_summary.h"
@@ -11,7 +12,7 @@ int view_verdict_banner(struct dash *d, struct grid *g, struct rect r)
 	const int look = LOOK_RED | LOOK_REVERSE | LOOK_STRONG;
 	struct slice rule = slice_of(json_text(source_verdict(d->source), STORE_RULE));
 	int number = failure_rule(d), room = r.w - MARK_W - 1 - (number ? RULE_NUMBER_W : 0);
-	int w = (int)text_columns(rule) < room ? (int)text_columns(rule) : room;
+	int w = int_min((int)text_columns(rule), room);
 	int lines = r.h > 1 && w > 0 && grid_count_lines(rule, w) > 1 ? BANNER_LINES : 1;
 	grid_fill(g, (struct rect){ r.x, r.y, MARK_W + w + 1, lines }, look, ' ');
 	grid_put(g, r.x + 1, r.y, look, grid_glyph(g, GLYPH_GONE));
@@ -44,5 +45,5 @@ struct rect view_verdict(struct dash *d, struct grid *g, struct rect r)
 		used += grid_wrapped(g, (struct rect){ r.x + 1, r.y + 1, r.w - 2, r.h >= LOW_H ? 2 : 1 }, LOOK_PLAIN,
 			slice_of(seen));
 	}
-	return (struct rect){ r.x, r.y + used, r.w, r.h - used };
+	return rect_below(r, used);
 }

@@ -1,5 +1,6 @@
 #include "view_wide.h"
 
+#include "base/compare.h"
 #include "model/cluster_pictures.h"
 #include "view_chart.h"
 
@@ -37,15 +38,15 @@ static struct panes plan_panes(struct dash *d, struct grid *g, struct rect r)
 	int left = d->view == VIEW_FLOW ? w / 3 : w < INSPECTOR_COLUMN_W ? w * 3 / 5 : w / 2;
 	if (d->view == VIEW_CLUSTER)
 		left = picture_width(d, g, left);
-	left = left < PICTURE_MIN_W ? PICTURE_MIN_W : left > w - 1 - FLOW_MIN_W ? w - 1 - FLOW_MIN_W : left;
+	left = left < PICTURE_MIN_W ? PICTURE_MIN_W : int_min(left, w - 1 - FLOW_MIN_W);
 	int logs = p.three_columns ? 0 : d->survey.logs.n == 0 ? 2 : h - PICTURE_H > LOGS_MIN_H ? h - PICTURE_H :
 		LOGS_MIN_H;
-	logs = logs > h / 2 ? h / 2 : logs;
+	logs = int_min(logs, h / 2);
 	p.picture = (struct rect){ r.x, r.y, left, h - logs };
 	p.flow = (struct rect){ r.x + left + 1, r.y, w - left - 1, h };
 	p.logs = p.three_columns ? (struct rect){ r.x + w + 1, r.y, r.w - w - 1, h } :
 		(struct rect){ r.x, r.y + h - logs, left, logs };
-	p.strip = (struct rect){ r.x, r.y + h, r.w, r.h - h };
+	p.strip = rect_below(r, h);
 	return p;
 }
 
@@ -65,7 +66,7 @@ static void titled_logs(struct dash *d, struct grid *g, struct rect r)
 {
 	grid_fill(g, (struct rect){ r.x, r.y, r.w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
 	grid_str(g, r.x + 1, r.y, -1, LOOK_BOLD, " Logs ");
-	view_logs(d, g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 });
+	view_logs(d, g, rect_below(r, 1));
 }
 
 void view_wide(struct dash *d, struct grid *g, struct rect r, view_fn *picture)
