@@ -21,6 +21,12 @@ static struct store *store;
 static struct dash dash;
 static struct grid grid;
 
+static void add(int kind, int node, const char *text)
+{
+	trace_append(trace, &(struct event){ .kind = (uint8_t)kind, .src = (int16_t)node, .dst = (int16_t)node,
+		.text = slice_of(text) });
+}
+
 static void begin_run(int nodes)
 {
 	struct err e;
@@ -28,14 +34,8 @@ static void begin_run(int nodes)
 	trace = trace_new(&arena, &lanes);
 	store = store_create(RUN_FILE, trace, &e);
 	assert_non_null(store);
-	for (int16_t node = 0; node < nodes; node++)
-		trace_append(trace, &(struct event){ .kind = EVENT_START, .src = node, .dst = node, .text = SLICE("started") });
-}
-
-static void add(enum event_kind kind, int node, const char *text)
-{
-	trace_append(trace, &(struct event){ .kind = kind, .src = (int16_t)node, .dst = (int16_t)node,
-		.text = slice_of(text) });
+	for (int node = 0; node < nodes; node++)
+		add(EVENT_START, node, "started");
 }
 
 static void open_run(const char *lab)

@@ -4,7 +4,7 @@
 #include "model/sharing.h"
 #include "pictures/experiment_log.h"
 
-enum { FRESH_MS = 250 };
+constexpr double FRESH_MS = 250;
 
 const struct lab_terms *board_terms(const struct dash *d)
 {
