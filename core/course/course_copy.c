@@ -7,6 +7,7 @@
 
 #include "base/files.h"
 #include "base/markdown_source.h"
+#include "grade/intake/records.h"
 #include "judge/folder/lab_folder.h"
 #include "judge/lab/registry.h"
 
@@ -313,6 +314,6 @@ int course_copy_write(const struct course *c, enum course_audience audience, con
 	int rc = write_files(c, audience, to, &a, e);
 	arena_done(&a);
 	if (rc != 0)
-		tree_remove(to, &(struct err){ "" });
+		tree_remove(to, IGNORED_ERROR);
 	return rc;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/markdown_source.h"
+#include "grade/intake/records.h"
 #include "judge/lab/mit_course.h"
 #include "judge/lab/registry.h"
 #include "course_text.h"
@@ -15,7 +16,7 @@ char *course_lesson_file(const char *file)
 	const struct course *c = course_followed();
 	char *relative = xasprintf("lessons/%s", file);
 	struct buf path = BUF_EMPTY;
-	bool found = c && !strstr(file, "..") && course_file(c, relative, &path, &(struct err){ "" }) == 0;
+	bool found = c && !strstr(file, "..") && course_file(c, relative, &path, IGNORED_ERROR) == 0;
 	char *result = found ? xstrdup(buf_cstr(&path)) : NULL;
 	buf_done(&path);
 	free(relative);

@@ -3,6 +3,7 @@
 #include "base/encoding.h"
 #include "base/files.h"
 #include "base/test_alias.h"
+#include "grade/intake/records.h"
 
 enum { RUBRIC_MAX = 4 << 20 };
 
@@ -78,11 +79,10 @@ void course_weigh_by_own_rubric(struct course *c)
 {
 	const char *path = path_join(&c->arena, c->folder, RUBRIC_FILE);
 	struct buf text = BUF_EMPTY;
-	struct err ignored;
 	json_t *rubric = NULL;
-	if (file_exists(path) && file_read(path, RUBRIC_MAX, &text, &ignored) == 0) {
+	if (file_exists(path) && file_read(path, RUBRIC_MAX, &text, IGNORED_ERROR) == 0) {
 		encoding_to_utf8(&text);
-		rubric = json_read(buf_as_slice(&text), &ignored);
+		rubric = json_read(buf_as_slice(&text), IGNORED_ERROR);
 	}
 	course_weigh(c, rubric);
 	json_decref(rubric);

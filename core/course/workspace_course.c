@@ -5,6 +5,7 @@
 #include "base/compare.h"
 #include "base/files.h"
 #include "base/workspace.h"
+#include "grade/intake/records.h"
 #include "judge/lab/mit_course.h"
 #include "course_copy.h"
 #include "course_text.h"
@@ -23,7 +24,7 @@ static bool courses_are_off(void)
 
 static char *installed_folder(void)
 {
-	char *home = dlab_home(&(struct err){ "" });
+	char *home = dlab_home(IGNORED_ERROR);
 	char *folder = home ? xasprintf("%s/" COURSE_INSTALLED, home) : NULL;
 	free(home);
 	return folder;
@@ -121,11 +122,11 @@ static int follow_installed(struct err *e)
 int course_follow_here(bool or_installed, bool has_own_node, struct err *e)
 {
 	struct workspace w;
-	if (workspace_open(&w, &(struct err){ "" }) != 0) /* the command reports it */
+	if (workspace_open(&w, IGNORED_ERROR) != 0) /* the command reports it */
 		return 0;
 	if (workspace_is_mit(w.doc)) {
 		char *ignored = xasprintf("%s/.gitignore", w.state);
-		file_write_new(ignored, SLICE("*\n"), &(struct err){ "" });
+		file_write_new(ignored, SLICE("*\n"), IGNORED_ERROR);
 		free(ignored);
 		if (!has_own_node && !courses_are_off())
 			mit_course_follow();
@@ -171,7 +172,7 @@ void workspace_course_prune(const char *root, const json_t *doc)
 		const char *name = path_name(entries.path[i]);
 		int64_t number;
 		if (slice_int(slice_of(name), &number) && number != copy_number(doc))
-			tree_remove(path_join(&a, copies, name), &(struct err){ "" });
+			tree_remove(path_join(&a, copies, name), IGNORED_ERROR);
 	}
 	arena_done(&a);
 }
@@ -189,7 +190,7 @@ int course_readme_update(const char *root, const struct course *c, struct err *e
 {
 	char *path = xasprintf("%s/README.md", root);
 	struct buf old = BUF_EMPTY, text = BUF_EMPTY;
-	bool readable = file_read(path, README_MAX, &old, &(struct err){ "" }) == 0;
+	bool readable = file_read(path, README_MAX, &old, IGNORED_ERROR) == 0;
 	const char *begin = readable ? strstr(buf_cstr(&old), README_BEGIN) : NULL;
 	const char *end = begin ? strstr(begin, README_END) : NULL;
 	int rc = 0;

@@ -188,7 +188,8 @@ int cmd_course_package(const struct command *command, const char *folder, const 
 		.out = o->out ? o->out : "packages" };
 	if (!p.course)
 		return cmd_usage(command, "%s", e.text);
-	bool is_valid = package_program_open(&p.program, o->archive, o->languages, p.out, &e) == 0 &&
+	const char *languages = grade_package_languages(&p.course->arena, o->languages, &e);
+	bool is_valid = languages && package_program_open(&p.program, o->archive, languages, p.out, &e) == 0 &&
 		check_course(&p, o->rubric, &e) == 0;
 	int status = is_valid ? EXIT_PASSED : cmd_usage(command, "%s", e.text);
 	if (status == EXIT_PASSED) {

@@ -5,6 +5,7 @@
 
 #include "authoring/course_checks.h"
 #include "base/files.h"
+#include "base/language_table.h"
 #include "grade/intake/people/identity.h"
 #include "grade/publish/package/package.h"
 #include "cmd_grade.h"
@@ -17,6 +18,23 @@ static const char *trimmed(struct arena *a, const char *text)
 	while (rest.n && strchr(space, rest.s[rest.n - 1]))
 		rest.n--;
 	return arena_copy(a, rest).s;
+}
+
+const char *grade_package_languages(struct arena *a, const char *value, struct err *e)
+{
+	char *rest = arena_printf(a, "%s", value ? value : "c,go,javascript,java,rust");
+	const char *list = "python"; /* the autograders' scripts need it */
+	while (rest) {
+		const char *name = strsep(&rest, ",");
+		const struct language *language = language_find(name);
+		if (!language) {
+			err_set(e, "--languages takes names such as c,go, and there is no language \"%s\"", name);
+			return nullptr;
+		}
+		if (!word_in(language->folder, list))
+			list = arena_printf(a, "%s %s", list, language->folder);
+	}
+	return list;
 }
 
 static int write_zip(struct package_settings settings, const char *out, const char *to, struct err *e)
@@ -52,7 +70,8 @@ static int package(struct grade_session *s)
 	if (s->words.n > 1 || (s->words.n == 0 && s->o.package == PACKAGE_ACTIONS))
 		return cmd_usage(&cmd_grade, "--package takes one argument: for actions, the URL of the .deb that `make deb` "
 			"builds; for gradescope, optionally that file or dlab's archive");
-	if (grade_read_rubric(s, &e) != 0)
+	const char *languages = grade_package_languages(&s->class.arena, s->o.languages, &e);
+	if (!languages || grade_read_rubric(s, &e) != 0)
 		return cmd_usage(&cmd_grade, "%s", e.text);
 	if (s->o.storms) { /* a package has no option for it */
 		s->rubric = s->rubric ? s->rubric : json_object();
@@ -73,7 +92,7 @@ static int package(struct grade_session *s)
 	const struct package_settings settings = { .program = &program, .labs = labs, .dlab = is_archive ? NULL : deb,
 		.scenarios = scenarios, .rubric = s->rubric,
 		.seeds = arena_printf(&s->class.arena, "%lld", (long long)s->o.seeds) };
-	int status = package_program_open(&program, is_archive ? deb : NULL, s->o.languages, s->o.out, &e) == 0 ?
+	int status = package_program_open(&program, is_archive ? deb : NULL, languages, s->o.out, &e) == 0 ?
 		write_package(s, &settings) : cmd_usage(&cmd_grade, "%s", e.text);
 	package_program_close(&program);
 	free(labs);

@@ -79,6 +79,8 @@ extern const struct command cmd_grade;
 extern const struct cmd_option grade_option_table[];
 extern const char *const grade_box_names[]; /* by enum grade_box, as --box takes them */
 
+/* Turns the value of --languages, or NULL for all, into a list for package_program_open. NULL and an error. */
+const char *grade_package_languages(struct arena *, const char *value, struct err *);
 /* Appends a space and the word, quoted for a shell. */
 void grade_add_word(struct buf *command, const char *word);
 /* The callback for cmd_parse. */

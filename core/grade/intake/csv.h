@@ -19,7 +19,7 @@ struct csv_table {
 	size_t header_row;
 };
 
-/* A heading reduced to its ASCII letters and digits. */
+/* A heading reduced to its ASCII letters, in lower case, and digits. */
 struct csv_heading {
 	char s[64];
 };

@@ -5,6 +5,7 @@
 
 #include "base/encoding.h"
 #include "base/file_list.h"
+#include "base/text_match.h"
 #include "grade/intake/people/identity.h"
 #include "grade/intake/people/person_name.h"
 #include "csv.h"
@@ -56,7 +57,7 @@ struct csv_heading csv_heading(const json_t *row, size_t column)
 	size_t n = 0;
 	for (const char *c = csv_cell(row, column); *c && n + 1 < sizeof heading.s; c++)
 		if (isalnum((unsigned char)*c))
-			heading.s[n++] = *c;
+			heading.s[n++] = (char)tolower((unsigned char)*c);
 	return heading;
 }
 
@@ -115,8 +116,8 @@ static bool *find_unused(const struct csv_table *t, size_t n)
 		for (size_t k = 0; k < json_array_size(row); k++)
 			unused[k] |= *csv_cell(row, k) != '\0';
 	}
-	for (void *i = json_object_iter(t->header); i; i = json_object_iter_next(t->header, i))
-		unused[json_integer_value(json_object_iter_value(i))] = false;
+	for (size_t k = 0; k < n; k++)
+		unused[k] &= csv_table_is_unused(t, k);
 	return unused;
 }
 
@@ -150,24 +151,12 @@ bool csv_table_is_unused(const struct csv_table *t, size_t column)
 	return true;
 }
 
-/* An edit inserts, removes or replaces a letter, or swaps two neighbours. `b` is in lower case. */
-static bool is_within_edits(const char *a, const char *b, int edits)
-{
-	for (; *a && tolower((unsigned char)*a) == *b; a++)
-		b++;
-	if ((!*a && !*b) || !edits)
-		return !*a && !*b;
-	bool swapped = *a && *b && tolower((unsigned char)a[1]) == *b && tolower((unsigned char)*a) == b[1];
-	return (*a && is_within_edits(a + 1, b, edits - 1)) || (*b && is_within_edits(a, b + 1, edits - 1)) ||
-		(*a && *b && is_within_edits(a + 1, b + 1, edits - 1)) || (swapped && is_within_edits(a + 2, b + 2, edits - 1));
-}
-
 int csv_table_check_spelling(const struct csv_table *t, const char *field, struct err *e)
 {
 	const json_t *row = json_array_get(t->rows, t->header_row);
-	int edits = strlen(field) >= LONG_HEADING ? 2 : 1;
+	size_t edits = strlen(field) >= LONG_HEADING ? 2 : 1;
 	for (size_t i = 0; i < json_array_size(row) && !json_get(t->header, field); i++)
-		if (csv_table_is_unused(t, i) && is_within_edits(csv_heading(row, i).s, field, edits))
+		if (csv_table_is_unused(t, i) && edit_distance(csv_heading(row, i).s, field) <= edits)
 			return err_set(e, "the heading \"%s\" is unknown; did you mean \"%s\"?", csv_cell(row, i), field);
 	return 0;
 }

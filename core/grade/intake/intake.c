@@ -135,11 +135,12 @@ int intake_unpack(struct intake *in, const struct submission *s, struct err *e)
 	int rc = unpack_within(in, s, &full, e);
 	if (rc != 0 && full.exceeded)
 		rc = unpack_within(in, s, &lean, e);
-	for (void *i = json_object_iter(skipped); i; i = json_object_iter_next(skipped, i)) {
-		in->skipped_links |= json_is_false(json_object_iter_value(i));
-		intake_repaired(in, json_is_true(json_object_iter_value(i)) ?
-			"skipped %s/ (installed packages or build output)" :
-			"skipped %s, because links are not followed", json_object_iter_key(i));
+	const char *path;
+	json_t *is_folder;
+	json_object_foreach(skipped, path, is_folder) {
+		in->skipped_links |= json_is_false(is_folder);
+		intake_repaired(in, json_is_true(is_folder) ? "skipped %s/ (installed packages or build output)" :
+			"skipped %s, because links are not followed", path);
 	}
 	json_decref(skipped);
 	return rc;

@@ -4,12 +4,14 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/arena_text.h"
 #include "base/encoding.h"
 #include "base/files.h"
 #include "base/language_table.h"
 #include "base/workspace.h"
 #include "judge/lab/registry.h"
 #include "starter_kit.h"
+#include "records.h"
 
 bool locate_is_named(const char *name, const char *lab)
 {
@@ -61,14 +63,9 @@ static int find_config(struct intake *in, const char **config, struct err *e)
 
 static bool same_content(struct intake *in, const char *a, const char *b)
 {
-	struct buf x = BUF_EMPTY, y = BUF_EMPTY;
-	struct err ignored;
-	bool same = file_read(intake_path(in, a), WORKSPACE_FILE_MAX, &x, &ignored) == 0 &&
-		file_read(intake_path(in, b), WORKSPACE_FILE_MAX, &y, &ignored) == 0 &&
-		slice_eq(buf_as_slice(&x), buf_as_slice(&y));
-	buf_done(&x);
-	buf_done(&y);
-	return same;
+	struct slice x = arena_read(&in->arena, intake_path(in, a), WORKSPACE_FILE_MAX, IGNORED_ERROR);
+	struct slice y = arena_read(&in->arena, intake_path(in, b), WORKSPACE_FILE_MAX, IGNORED_ERROR);
+	return x.s && y.s && slice_eq(x, y);
 }
 
 /* A source file that was uploaded next to the workspace may be a newer version of the program in it. */

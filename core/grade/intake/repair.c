@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/arena_text.h"
 #include "base/encoding.h"
 #include "base/files.h"
 #include "records.h"
@@ -157,10 +158,9 @@ static bool lost_lab_folder(struct intake *in, const json_t *build)
 		return true;
 	if (starter_kit_has_build(in, "rust", "cargo", build))
 		return !cargo_submission_has_package(in);
-	struct buf text = BUF_EMPTY;
-	bool own_makefile = file_read(intake_path(in, "Makefile"), SCRIPT_BYTES, &text, IGNORED_ERROR) == 0 ?
-		!strstr(buf_cstr(&text), "$(wildcard */*.c)") : intake_find(in, "makefile GNUmakefile") != NULL;
-	buf_done(&text);
+	const char *makefile = arena_read(&in->arena, intake_path(in, "Makefile"), SCRIPT_BYTES, IGNORED_ERROR).s;
+	bool own_makefile = makefile ? !strstr(makefile, "$(wildcard */*.c)") :
+		intake_find(in, "makefile GNUmakefile") != NULL;
 	const char *tool = word_at(build, 0), *target = word_at(build, json_array_size(build) - 1);
 	return word_in(tool, "go") ? word_in(target, path_join(&in->arena, ".", in->lab)) :
 		word_in(tool, "make") && !own_makefile && word_in(target, path_join(&in->arena, "bin", in->lab));

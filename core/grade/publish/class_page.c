@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/arena_text.h"
 #include "base/compare.h"
 #include "base/encoding.h"
 #include "base/files.h"
@@ -268,13 +269,12 @@ static void add_interview_link(struct buf *b, struct view *v, const char *folder
 {
 	const char *digest = json_text(counted->entry, "digest"), *path = arena_printf(&v->arena,
 		"%s/" HIDDEN_FOLDER "/%s/" INTERVIEW_FOLDER "/%s/" INTERVIEW_DIGEST, folder, counted->who, v->lab->name);
-	struct buf asked = BUF_EMPTY;
-	if (file_read(path, DIGEST_BYTES_MAX, &asked, IGNORED_ERROR) == 0) {
-		bool is_same = strncmp(buf_cstr(&asked), digest, strcspn(digest, "+")) == 0;
+	const char *asked = arena_read(&v->arena, path, DIGEST_BYTES_MAX, IGNORED_ERROR).s;
+	if (asked) {
+		bool is_same = strncmp(asked, digest, strcspn(digest, "+")) == 0;
 		add_hidden_link(b, folder, counted->who, INTERVIEW_SHEET,
 			is_same ? "interview sheet" : "interview sheet about a different attempt");
 	}
-	buf_done(&asked);
 }
 
 static void add_name_cell(struct buf *b, const struct student_result *s, struct arena *a)

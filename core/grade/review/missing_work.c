@@ -6,6 +6,7 @@
 #include "grade/intake/csv.h"
 #include "grade/intake/people/identity.h"
 #include "grade/intake/people/roster.h"
+#include "grade/intake/records.h"
 #include "grade/publish/forms.h"
 #include "grade/score/absences.h"
 #include "grade/score/adjustments.h"
@@ -126,9 +127,10 @@ int missing_work_report(struct class_results *r, struct export_check *check, con
 		if (t->lab[lab].named && !has_anonymous_work(t, lab))
 			report_absentees(&r->arena, check, t->lab[lab].name, find_absentees(r, check->title, lab, &rows));
 	}
-	for (size_t i = 0; i < json_array_size(unused); i++) {
-		csv_add_field(&rows, json_text(json_array_get(unused, i), "student"));
-		buf_printf(&rows, ",%s,0," MISSING_REASON "\n", json_text(json_array_get(unused, i), "assignment"));
+	const json_t *row;
+	list_foreach(unused, row) {
+		csv_add_field(&rows, json_text(row, "student"));
+		buf_printf(&rows, ",%s,0," MISSING_REASON "\n", json_text(row, "assignment"));
 	}
 	return forms_write(t->ledger.folder, MISSING_FILE, &rows, e);
 }

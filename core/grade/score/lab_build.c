@@ -155,13 +155,7 @@ static int build_undisturbed(const struct builder *b, const struct build_job *jo
 			return rc;
 	}
 	*b->could_not_start = true;
-	return err_set(e, MACHINE_ERROR "it was suspended during each attempt to build %s", job->lab);
-}
-
-static int open_log(const char *path, struct err *e)
-{
-	int log = open(path, O_RDWR | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0600);
-	return log < 0 ? err_errno(e, "cannot write %s", path) : log;
+	return err_set(e, MACHINE_ERROR "it was suspended during each attempt to build");
 }
 
 static void read_tail(int log, char output[BUILD_OUTPUT_MAX])
@@ -171,6 +165,22 @@ static void read_tail(int log, char output[BUILD_OUTPUT_MAX])
 	output[n > 0 ? n : 0] = '\0';
 	if (!*output)
 		snprintf(output, BUILD_OUTPUT_MAX, "The build failed without output, or took longer than " BUILD_LIMIT_S " s.");
+}
+
+/* Returns 0; BUILD_FAILED; or -1 and an error if the job could not be started. */
+static int run_job(const struct grading *g, struct arena *a, const struct build_job *job, const char *log_path,
+	char output[BUILD_OUTPUT_MAX], struct err *e)
+{
+	bool could_not_start = false;
+	int log = open(log_path, O_RDWR | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0600);
+	if (log < 0)
+		return err_errno(e, "cannot write %s", log_path);
+	int rc = build_undisturbed(&(struct builder){ g, a, &could_not_start }, job, log, e);
+	read_tail(log, output);
+	close(log);
+	if (rc == 0)
+		return 0;
+	return could_not_start ? -1 : BUILD_FAILED;
 }
 
 const char *lab_build_log_head(struct arena *a, const char *path)
@@ -226,22 +236,6 @@ static int check_mounts(struct intake *in, const json_t *run, struct err *e)
 	return 0;
 }
 
-static int build_once(const struct grading *g, struct intake *in, const struct workspace *w, const char *log_path,
-	char output[BUILD_OUTPUT_MAX], struct err *e)
-{
-	bool could_not_start = false;
-	const struct builder b = { g, &in->arena, &could_not_start };
-	int log = open_log(log_path, e);
-	if (log < 0)
-		return -1;
-	int rc = build_undisturbed(&b, &(struct build_job){ .workspace = w, .lab = in->lab }, log, e);
-	read_tail(log, output);
-	close(log);
-	if (rc == 0)
-		return 0;
-	return could_not_start ? -1 : blame(g, in, w, log_path, output, e);
-}
-
 /* Python caches a module's compiled code beside it, but an isolated node may not write there, and would compile the
  * SDK at each cold start. Other modules get no cache, which would hide their warnings and could reorder their sets.
  * Returns the list of files to compile, which the caller owns. */
@@ -267,7 +261,9 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 	do {
 		*output = '\0';
 		shortage_watch_start(&watch);
-		rc = build_once(g, in, w, log_path, output, e);
+		rc = run_job(g, &in->arena, &(struct build_job){ .workspace = w, .lab = in->lab }, log_path, output, e);
+		if (rc == BUILD_FAILED)
+			rc = blame(g, in, w, log_path, output, e);
 		const char *said = rc == 0 ? NULL : arena_printf(&in->arena, "%s\n%s", output, rc < 0 ? e->text : "");
 		shortage = shortage_check(&watch, said, 1, e);
 	} while (shortage == SHORTAGE_RETRY);
@@ -292,14 +288,6 @@ int lab_build_script(const struct grading *g, struct arena *a, const char *folde
 	memcpy(argv, shell, sizeof shell);
 	for (size_t i = 0; i < json_array_size(arguments); i++)
 		argv[ARRAY_LEN(shell) + i] = list_text(arguments, i);
-	bool could_not_start = false;
-	const struct builder b = { g, a, &could_not_start };
-	int log = open_log(log_path, e);
-	if (log < 0)
-		return -1;
 	const struct build_job job = { .root = folder, .argv = (char *const *)(uintptr_t)argv };
-	int rc = build_into_log(&b, &job, log, e);
-	read_tail(log, output);
-	close(log);
-	return rc == 0 ? 0 : could_not_start ? -1 : BUILD_FAILED;
+	return run_job(g, a, &job, log_path, output, e);
 }

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/buf_take.h"
 #include "base/compare.h"
 #include "base/files.h"
 #include "base/subprocess.h"
@@ -275,9 +276,7 @@ static const char *command_to_repeat(const struct test_runner *r, const struct t
 		buf_str(&text, i ? " " : "");
 		command_print_word(&text, words.path[i]);
 	}
-	const char *command = arena_copy(&r->in->arena, buf_as_slice(&text)).s;
-	buf_done(&text);
-	return command;
+	return buf_take(&r->in->arena, &text).s;
 }
 
 /* The exported page names the grader's working copy and run file, which its reader does not have. */
@@ -285,11 +284,10 @@ static void replace_commands(const struct test_runner *r, const struct test *t, 
 {
 	enum { PAGE_MAX = 1 << 30 };
 	struct buf html = BUF_EMPTY;
-	struct err ignored;
-	if (file_read(page, PAGE_MAX, &html, &ignored) == 0) {
+	if (file_read(page, PAGE_MAX, &html, IGNORED_ERROR) == 0) {
 		export_html_set_commands(&html, command_to_repeat(r, t, run),
 			arena_printf(&r->in->arena, "dlab replay %s/%s", r->in->lab, t->id));
-		file_replace(page, buf_as_slice(&html), &ignored);
+		file_replace(page, buf_as_slice(&html), IGNORED_ERROR);
 	}
 	buf_done(&html);
 }
@@ -299,10 +297,9 @@ static void export_replay(const struct test_runner *r, const struct test *t, con
 	const char *run_file = json_text(run, "file");
 	const char *page = arena_printf(&r->in->arena, "%s/%s/%s/%s-%s.html", r->job->grading->folder,
 		may_quote(r, t) ? "students" : HIDDEN_FOLDER, r->job->who, r->job->lab->id, t->id);
-	struct err ignored;
 	unlink(page);
-	if (*run_file && folder_make(path_parent(&r->in->arena, page), &ignored) == 0)
-		run_dlab(r, (const char *[]){ "dlab", "export", run_file, "--as", "html", "-o", page, NULL }, &ignored);
+	if (*run_file && folder_make(path_parent(&r->in->arena, page), IGNORED_ERROR) == 0)
+		run_dlab(r, (const char *[]){ "dlab", "export", run_file, "--as", "html", "-o", page, NULL }, IGNORED_ERROR);
 	replace_commands(r, t, run, page);
 	if (may_quote(r, t))
 		private_paths_remove_in_file(page, r->job->grading->folder, r->job->who);

@@ -106,10 +106,9 @@ void private_paths_remove(struct buf *text, const char *folder, const char *who)
 void private_paths_remove_in_file(const char *path, const char *folder, const char *who)
 {
 	struct buf text = BUF_EMPTY;
-	struct err ignored;
-	int rc = file_read(path, FILE_BYTES, &text, &ignored);
+	int rc = file_read(path, FILE_BYTES, &text, IGNORED_ERROR);
 	private_paths_remove(&text, folder, who);
-	if (rc != 0 || file_replace(path, buf_as_slice(&text), &ignored) != 0)
+	if (rc != 0 || file_replace(path, buf_as_slice(&text), IGNORED_ERROR) != 0)
 		unlink(path);
 	buf_done(&text);
 }

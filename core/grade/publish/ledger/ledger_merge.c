@@ -102,11 +102,10 @@ json_t *ledger_merge_import(const struct ledger *l, const char *name, char *cons
 /* If this fails too, the next run takes the runs out. */
 void ledger_merge_abandon(const struct ledger *l)
 {
-	struct err ignored;
-	if (gradebook_begin(l->book, &ignored) == 0)
+	if (gradebook_begin(l->book, IGNORED_ERROR) == 0)
 		gradebook_end(l->book,
 			gradebook_run(l->book, "DELETE FROM begun WHERE key NOT IN (SELECT key FROM settings_before)",
-			NULL, 0, &ignored) == 0 ? ledger_recover(l, NULL, &ignored) : -1, &ignored);
+			NULL, 0, IGNORED_ERROR) == 0 ? ledger_recover(l, NULL, IGNORED_ERROR) : -1, IGNORED_ERROR);
 }
 
 /* --- conflicts --- */

@@ -23,10 +23,9 @@ static const char *cell_at(const json_t *rows, size_t row, size_t column)
 static json_t *read_table(const struct ledger *l)
 {
 	struct buf text = BUF_EMPTY;
-	struct err ignored;
 	char *path = xasprintf("%s/grades.csv", l->folder);
-	bool found = file_read(path, TABLE_BYTES, &text, &ignored) == 0 && slice_utf8(buf_as_slice(&text));
-	json_t *rows = found ? csv_parse(buf_cstr(&text), ',', &ignored) : NULL, *table = json_object();
+	bool found = file_read(path, TABLE_BYTES, &text, IGNORED_ERROR) == 0 && slice_utf8(buf_as_slice(&text));
+	json_t *rows = found ? csv_parse(buf_cstr(&text), ',', IGNORED_ERROR) : NULL, *table = json_object();
 	for (size_t i = 1; i < json_array_size(rows); i++) {
 		json_t *row = json_object();
 		for (size_t k = 1; *cell_at(rows, 0, k); k++)

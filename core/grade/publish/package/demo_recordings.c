@@ -6,6 +6,7 @@
 #include "base/files.h"
 #include "base/markdown_source.h"
 #include "base/subprocess.h"
+#include "grade/intake/records.h"
 #include "judge/lab/registry.h"
 #include "judge/play/live/scenario_files.h"
 #include "scenario/lesson_files.h"
@@ -21,16 +22,15 @@ int demo_record(const char *scenario, const char *to, const char *scratch, struc
 /* Appends the course's own version of a lesson, or else the original. A lab need not have either. */
 static void read_lesson(struct course *c, const char *lab, struct buf *text)
 {
-	struct err ignored;
 	glob_t original;
 	const char *own = arena_printf(&c->arena, "%s/lessons/%s.md", c->folder, lab);
 	if (!file_exists(own) && registry_folder(lab))
 		own = path_join(&c->arena, registry_folder(lab), "guide.md");
-	if (markdown_source_read(own, LESSON_BYTES_MAX, text, &ignored) == 0 ||
-	    lesson_files_find(&original, lab, "guide.md", &ignored) != 0)
+	if (markdown_source_read(own, LESSON_BYTES_MAX, text, IGNORED_ERROR) == 0 ||
+	    lesson_files_find(&original, lab, "guide.md", IGNORED_ERROR) != 0)
 		return;
 	if (original.gl_pathc)
-		file_read(original.gl_pathv[0], LESSON_BYTES_MAX, text, &ignored);
+		file_read(original.gl_pathv[0], LESSON_BYTES_MAX, text, IGNORED_ERROR);
 	globfree(&original);
 }
 

@@ -1,5 +1,7 @@
 #include "package.h"
 
+#include "base/arena_text.h"
+#include "base/buf_take.h"
 #include "base/files.h"
 #include "grade/score/grade_ledger.h"
 
@@ -15,11 +17,7 @@ static const char *template_path(struct package_program *p, const char *name)
  * arena; NULL and an error. */
 static const char *fill_in(struct package_program *p, const char *name, const char *const *settings, struct err *e)
 {
-	struct buf file = {};
-	const char *text = nullptr;
-	if (file_read(template_path(p, name), TEMPLATE_MAX, &file, e) == 0)
-		text = arena_copy(&p->arena, buf_as_slice(&file)).s;
-	buf_done(&file);
+	const char *text = arena_read(&p->arena, template_path(p, name), TEMPLATE_MAX, e).s;
 	for (; text && settings[0]; settings += 2) {
 		const char *at = strstr(text, settings[0]);
 		if (!at) {
@@ -40,9 +38,7 @@ static const char *quoted(struct arena *a, const char *text)
 {
 	struct buf literal = {};
 	buf_json_string(&literal, slice_of(text));
-	text = arena_copy(a, buf_as_slice(&literal)).s;
-	buf_done(&literal);
-	return text;
+	return buf_take(a, &literal).s;
 }
 
 /* The folder is the lab's name, because two labs can have tests of the same name. */
@@ -153,7 +149,7 @@ int package_write_classroom50(const struct package_settings *s, const char *to, 
 {
 	struct arena *a = &s->program->arena;
 	const char *text = FILL_IN(s, "autograder.py", e,
-		"\nPACKAGE = ", s->dlab ? quoted(a, s->dlab) : nullptr,
+		"\nPACKAGE = ", quoted(a, s->dlab),
 		"\nLANGUAGES = ", quoted(a, s->program->languages),
 		"\nSEEDS = ", quoted(a, s->seeds),
 		"\nRUBRIC = ", quoted(a, public_rubric(s)));

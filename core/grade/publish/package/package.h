@@ -13,7 +13,7 @@
  *     share/dlab/           lessons, SDKs and the autograders' scripts, but no solutions or demo nodes */
 
 struct package_program {
-	struct arena arena; /* has all strings */
+	struct arena arena; /* has all strings but `languages` */
 	const char *home, *program, *folder, *libraries;
 	const char *unpacked;  /* a temporary folder with the archive's files; or NULL */
 	const char *languages; /* that the autograders install, separated by spaces */
@@ -32,7 +32,7 @@ struct package_program {
 	"Gradescope and Classroom 50, code that needs them will not be graded. See `dlab guide autograders`.\n"
 
 /* Takes the program from a release's archive, which is unpacked below `out`; or this one, if `archive` is NULL.
- * `languages` is separated by commas; NULL: all. Close it after a failure too. */
+ * Close it after a failure too. */
 [[nodiscard]] int package_program_open(struct package_program *, const char *archive, const char *languages,
 	const char *out, struct err *);
 void package_program_close(struct package_program *);

@@ -3,9 +3,9 @@
 #include <elf.h>
 #include <stdlib.h>
 
+#include "base/arena_text.h"
 #include "base/compare.h"
 #include "base/files.h"
-#include "base/language_table.h"
 #include "base/subprocess.h"
 #include "base/workspace.h"
 #include "grade/intake/records.h"
@@ -41,21 +41,6 @@ static const char *find_obstacle(struct package_program *p, const char *path, co
 	return obstacle;
 }
 
-static int choose_languages(struct package_program *p, const char *list, struct err *e)
-{
-	char *rest = arena_printf(&p->arena, "%s", list ? list : "python,c,go,javascript,java,rust");
-	p->languages = "python"; /* the autograders' scripts need it */
-	while (rest) {
-		const char *name = strsep(&rest, ",");
-		const struct language *language = language_find(name);
-		if (!language)
-			return err_set(e, "--languages takes names such as c,go, and there is no language \"%s\"", name);
-		if (!word_in(language->folder, p->languages))
-			p->languages = arena_printf(&p->arena, "%s %s", p->languages, language->folder);
-	}
-	return 0;
-}
-
 static void find_installer(struct package_program *p)
 {
 	if (!word_in("c", p->languages) && !word_in("javascript", p->languages))
@@ -79,23 +64,16 @@ static int unpack(struct package_program *p, const char *archive, const char *ou
 	return file_exists(p->program) ? 0 : err_set(e, "%s is not an archive of dlab " DLAB_VERSION, archive);
 }
 
-static const char *keep(struct arena *a, char *owned)
-{
-	const char *copy = arena_copy(a, slice_of(owned)).s;
-	free(owned);
-	return copy;
-}
-
 int package_program_open(struct package_program *p, const char *archive, const char *languages, const char *out,
 	struct err *e)
 {
 	struct arena *a = &p->arena;
-	*p = (struct package_program){ .program = DLAB_PROGRAM };
+	*p = (struct package_program){ .program = DLAB_PROGRAM, .languages = languages };
 	arena_init(a);
-	p->home = keep(a, dlab_home(e));
-	if (!*p->home || choose_languages(p, languages, e) != 0 || (archive && unpack(p, archive, out, e) != 0))
+	p->home = arena_adopt(a, dlab_home(e));
+	if (!*p->home || (archive && unpack(p, archive, out, e) != 0))
 		return -1;
-	p->folder = path_parent(a, keep(a, realpath(p->program, nullptr)));
+	p->folder = path_parent(a, arena_adopt(a, realpath(p->program, nullptr)));
 	p->libraries = path_join(a, p->folder, "../lib/dlab");
 	p->gradescope_obstacle = find_obstacle(p, p->program, GRADESCOPE_GLIBC);
 	p->github_obstacle = find_obstacle(p, p->program, GITHUB_GLIBC);

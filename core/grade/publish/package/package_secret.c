@@ -4,29 +4,29 @@
 #include <sys/random.h>
 #include <sys/stat.h>
 
+#include "base/arena_text.h"
 #include "base/file_list.h"
 #include "base/files.h"
+#include "base/text_match.h"
 
 #define SECRET_FILE ".autograder-secret"
 
-enum { SECRET_DIGITS = 32, SECRET_FILE_MAX = 1024 };
+enum { SECRET_FILE_MAX = 1024 };
 
 const char *package_secret_get(struct arena *a, const char *folder, struct err *e)
 {
-	const char *path = path_join(a, folder, SECRET_FILE), *secret = nullptr;
-	struct buf text = {};
+	const char *path = path_join(a, folder, SECRET_FILE);
 	uint64_t bits[2];
 	if (!file_exists(path)) {
 		if (getrandom(bits, sizeof bits, 0) == sizeof bits)
 			return arena_printf(a, "%016" PRIx64 "%016" PRIx64, bits[0], bits[1]);
 		err_errno(e, "cannot generate the autograder's secret");
-	} else if (file_read(path, SECRET_FILE_MAX, &text, e) == 0) {
-		if (strspn(buf_cstr(&text), "0123456789abcdef") == SECRET_DIGITS)
-			secret = arena_printf(a, "%.*s", SECRET_DIGITS, text.s);
-		else
-			err_set(e, "%s is damaged; restore it, or delete it to give all submissions new seeds", path);
+		return nullptr;
 	}
-	buf_done(&text);
+	const char *text = arena_read(a, path, SECRET_FILE_MAX, e).s;
+	const char *secret = text ? regex_match(a, "\\`[0-9a-f]{32}\\b", text) : nullptr;
+	if (text && !secret)
+		err_set(e, "%s is damaged; restore it, or delete it to give all submissions new seeds", path);
 	return secret;
 }
 

@@ -1,6 +1,7 @@
 #include "toolchain.h"
 
 #include "base/compare.h"
+#include "base/text_match.h"
 
 /* Grading runs in the C.UTF-8 locale, so the messages are in English. */
 static const char known_message[] = "^.*("
@@ -49,18 +50,17 @@ const char *missing_dependency(struct intake *in, const char *output)
 			return line;
 		end = stpcpy(stpcpy(end, line), "\n");
 	}
-	return first_match(&in->arena, known_message, messages);
+	return regex_match(&in->arena, known_message, messages);
 }
 
-/* A node may log a failed optional import and go on, so Python's exception must be the one that ended it. */
+/* A node may log a failed optional import and go on, so the error must be the one that ended it. */
 const char *missing_dependency_after_start(struct intake *in, const char *log)
 {
 	for (const char *rest = log; *rest;) {
 		const char *line = next_line(&in->arena, &rest);
-		bool fatal = (!*rest && strstr(line, "ModuleNotFoundError: ") == line) ||
-			(strstr(line, "Cannot find ") && strstr(rest, "\nNode.js v"));
-		if ((fatal && is_missing_import(in, line, rest)) ||
-		    (lost_module_name(line, log) && strstr(rest, "\nNode.js v")))
+		bool ended_python = !*rest && starts_with(line, "ModuleNotFoundError: ");
+		bool ended_node = strstr(rest, "\nNode.js v");
+		if ((ended_python || ended_node) && (is_missing_import(in, line, rest) || lost_module_name(line, log)))
 			return line;
 	}
 	return NULL;

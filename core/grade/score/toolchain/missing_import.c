@@ -1,31 +1,24 @@
 #include "toolchain.h"
 
 #include <ctype.h>
+#include <limits.h>
 
 #include "base/compare.h"
+#include "base/text_match.h"
 
 /* --- the SDK --- */
-
-/* Ignoring case: one letter added, dropped or changed, or two swapped. */
-static bool differs_by_a_typo(const char *a, const char *b)
-{
-	while (*a && tolower((unsigned char)*a) == *b) {
-		a++;
-		b++;
-	}
-	bool swapped = a[0] && b[0] && a[0] == b[1] && a[1] == b[0] && strcmp(a + 2, b + 2) == 0;
-	return swapped || (*a && strcmp(a + 1, b) == 0) || (*b && strcmp(a, b + 1) == 0) ||
-		(*a && *b && strcmp(a + 1, b + 1) == 0);
-}
 
 static const char *const sdk_names[] = { "dlab", "dlab_validate", "dlab_hmac" };
 
 /* Words such as "lab", "slab" and "dlib" are names in their own right. */
 static bool misspells_sdk(const char *name)
 {
-	bool plausible = (tolower((unsigned char)*name) == 'd' && !word_in(name, "dlib")) || word_in(name, "ldab");
+	char lower[NAME_MAX] = "";
+	for (size_t i = 0; name[i] && i < sizeof lower - 1; i++)
+		lower[i] = (char)tolower((unsigned char)name[i]);
+	bool plausible = (*lower == 'd' && !word_in(name, "dlib")) || word_in(name, "ldab");
 	for (size_t i = 0; plausible && i < ARRAY_LEN(sdk_names); i++)
-		if (differs_by_a_typo(name, sdk_names[i]))
+		if (edit_distance(lower, sdk_names[i]) == 1)
 			return true;
 	return false;
 }
@@ -62,7 +55,7 @@ static bool is_wrong_sdk_import(struct intake *in, const char *path, const char 
  * an import statement in `source`, the line that javac quotes. */
 static bool is_java_library(struct intake *in, const char *package, const char *source)
 {
-	if (first_match(&in->arena, "^((com|org|net|io|edu|javax|jakarta)\\.|lombok)", package))
+	if (regex_match(&in->arena, "^((com|org|net|io|edu|javax|jakarta)\\.|lombok)", package))
 		return true;
 	const char *top = arena_printf(&in->arena, "%.*s", (int)strcspn(package, "."), package);
 	return starts_with(source + strspn(source, " \t"), "import ") &&
@@ -112,8 +105,8 @@ static const char *name_at(struct arena *a, const char *text)
 /* A file of that name may be the student's own, in a folder that was lost. */
 static bool is_wrong_standard_import(struct intake *in, const char *name, const char *extension)
 {
-	return !in->skipped_links && misspells_standard_name(name, extension) && !intake_find(in, path_name(name)) &&
-		!intake_find(in, arena_printf(&in->arena, "%s%s", name, extension));
+	return !in->skipped_links && misspells_standard_name(&in->arena, name, extension) &&
+		!intake_find(in, path_name(name)) && !intake_find(in, arena_printf(&in->arena, "%s%s", name, extension));
 }
 
 static bool is_dependency(struct intake *in, const char *name, const char *extension, const char *following)

@@ -1,6 +1,6 @@
 #include "toolchain.h"
 
-#include <ctype.h>
+#include "base/text_match.h"
 
 enum { DROP_MIN = 6 }; /* a shorter name less one letter is often another word */
 
@@ -18,32 +18,24 @@ static const struct { const char *extension, *names; } languages[] = {
 	{ ".js", "assert child_process crypto events path process readline util" },
 };
 
-/* `right` has `n` letters, and need not end there. */
-static bool is_misspelling(const char *wrong, const char *right, size_t n)
+/* A dropped letter, or an edit that neither brings a new letter nor loses one, as a swap does. */
+static bool is_misspelling(const char *wrong, const char *right)
 {
-	size_t same = 0, length = strlen(wrong);
-	while (same < n && wrong[same] == right[same])
-		same++;
-	if (length + 1 == n)
-		return n >= DROP_MIN && same > 0 && memcmp(wrong + same, right + same + 1, length - same) == 0;
-	return length == n && same + 2 <= n && wrong[same] == right[same + 1] && wrong[same + 1] == right[same] &&
-		memcmp(wrong + same + 2, right + same + 2, n - same - 2) == 0;
+	size_t n = strlen(right), length = strlen(wrong);
+	if (edit_distance(wrong, right) != 1 || length > n)
+		return false;
+	if (length < n)
+		return n >= DROP_MIN && *wrong == *right;
+	return strspn(wrong, right) == n && strspn(right, wrong) == n;
 }
 
-static bool misspells_one_of(const char *name, const char *names)
+bool misspells_standard_name(struct arena *a, const char *name, const char *extension)
 {
-	for (size_t n; *names; names += n + (names[n] == ' ')) {
-		n = strcspn(names, " ");
-		if (is_misspelling(name, names, n))
-			return true;
+	for (size_t i = 0; i < ARRAY_LEN(languages); i++) {
+		char *names = arena_printf(a, "%s", languages[i].names);
+		while (names && strcmp(extension, languages[i].extension) == 0)
+			if (is_misspelling(name, strsep(&names, " ")))
+				return true;
 	}
-	return false;
-}
-
-bool misspells_standard_name(const char *name, const char *extension)
-{
-	for (size_t i = 0; i < ARRAY_LEN(languages); i++)
-		if (strcmp(extension, languages[i].extension) == 0)
-			return misspells_one_of(name, languages[i].names);
 	return false;
 }

@@ -35,12 +35,10 @@ bool is_missing_import(struct intake *, const char *line, const char *following)
  * node's log if `build` is NULL. It may repeat the build, and overwrites the file `log`. */
 [[nodiscard]] int version_check(const struct grading *, struct intake *, const json_t *build, const char *log,
 	const char *output, struct err *);
-/* The first match of an extended regular expression, in which ^ and $ match at each line; NULL if there is none. */
-const char *first_match(struct arena *, const char *pattern, const char *text);
 
 /* --- standard_names.c: recognizes a typo in a common name of a standard library --- */
 /* `name` is a module, header or package, or a name imported from a Python module. `extension` gives the language, as
  * in ".py". Only two swapped letters or a dropped one count: many libraries add or change a letter (ujson, bson). */
-bool misspells_standard_name(const char *name, const char *extension);
+bool misspells_standard_name(struct arena *, const char *name, const char *extension);
 
 #endif

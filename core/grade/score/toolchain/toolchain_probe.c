@@ -12,29 +12,27 @@
 #include "process/stranger.h"
 #include "sandbox/box_toolchains.h"
 
-#define PYTHON_SOURCE "import json, random, threading\n"
-
-/* The sources use the parts of each runtime that need files outside it, such as Java's security settings. */
+/* The programs use the parts of each runtime that need files outside it, such as Java's security settings. */
 static const struct probe {
 	const char *program;
 	const char *extensions; /* identify the language if the commands name no program of this table */
-	const char *file, *source, *script;
+	const char *script;
 } probes[] = {
-	{ "python3", ".py", "probe.py", PYTHON_SOURCE, "python3 probe.py" },
-	{ "python", "", "probe.py", PYTHON_SOURCE, "python probe.py" },
-	{ "node", ".js .mjs .cjs .ts .mts .cts", "probe.cjs", "require('crypto').randomUUID();\n", "node probe.cjs" },
-	{ "cc", ".c", "probe.c", "#include <stdio.h>\nint main(void) { return fflush(stdout); }\n",
+	{ "python3", ".py", "echo 'import json, random, threading' >probe.py && python3 probe.py" },
+	{ "python", "", "echo 'import json, random, threading' >probe.py && python probe.py" },
+	{ "node", ".js .mjs .cjs .ts .mts .cts", "echo 'require(\"crypto\").randomUUID();' >probe.cjs && node probe.cjs" },
+	{ "cc", ".c", "echo '#include <stdio.h>\nint main(void) { return fflush(stdout); }' >probe.c && "
 		"cc -o probe probe.c -lpthread -lm && ./probe" },
-	{ "go", ".go", "probe.go", "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(0) }\n",
+	{ "go", ".go", "echo 'package main; import \"os\"; func main() { os.Exit(0) }' >probe.go && "
 		"go build -o probe probe.go && ./probe" },
-	{ "java", ".java", "Probe.java",
-		"class Probe { public static void main(String[] a) { java.util.UUID.randomUUID(); } }\n",
+	{ "java", ".java",
+		"echo 'class Probe { public static void main(String[] a) { java.util.UUID.randomUUID(); } }' >Probe.java && "
 		"if command -v javac >/dev/null; then javac -J-XX:TieredStopAtLevel=1 Probe.java && java -cp . Probe; "
 		"else java -version; fi" },
-	{ "cargo", "", "src/main.rs", "fn main() {}\n",
+	{ "cargo", "", "mkdir -p src && echo 'fn main() {}' >src/main.rs && "
 		"printf '[package]\\nname = \"probe\"\\nversion = \"1.0.0\"\\nedition = \"2021\"\\n[workspace]\\n' >Cargo.toml "
 		"&& cargo run -q --offline --target-dir target" },
-	{ "rustc", ".rs", "probe.rs", "fn main() {}\n", "rustc probe.rs && ./probe" },
+	{ "rustc", ".rs", "echo 'fn main() {}' >probe.rs && rustc probe.rs && ./probe" },
 };
 
 static int run_probe(const struct grading *g, struct arena *a, const struct probe *p, const char *folder, struct err *e)
@@ -43,7 +41,7 @@ static int run_probe(const struct grading *g, struct arena *a, const struct prob
 	const char *script = arena_printf(a, "command -v %s >/dev/null || exit 0; %s", p->program, p->script);
 	const char *log = arena_printf(a, "%s.txt", folder);
 	char output[BUILD_OUTPUT_MAX];
-	int rc = file_write_new(path_join(a, folder, p->file), slice_of(p->source), e);
+	int rc = folder_make(folder, e);
 	if (rc == 0 && g->box == BOX_USER)
 		rc = stranger_give(folder, e);
 	if (rc == 0)
@@ -79,13 +77,8 @@ static int probe_once(const struct grading *g, struct arena *a, const struct pro
 
 static bool is_named(const json_t *entry, const char *program)
 {
-	static const char *const keys[] = { "build", "run" };
-	for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-		const char *word = json_string_value(record_element(entry, keys[i], 0));
-		if (word && strcmp(word, program) == 0)
-			return true;
-	}
-	return false;
+	return slice_is(slice_of(list_text(json_get(entry, "build"), 0)), program) ||
+		slice_is(slice_of(list_text(json_get(entry, "run"), 0)), program);
 }
 
 static bool has_source(const struct intake *in, const char *extensions)

@@ -1,7 +1,6 @@
 #include "toolchain.h"
 
-#include <regex.h>
-
+#include "base/text_match.h"
 #include "grade/score/lab_tests.h"
 
 /* The first error of a build, with the lines that explain it. Later errors may only be its consequences. */
@@ -124,20 +123,9 @@ static const struct difference {
 	{ &python, "", "3.14", "SyntaxError: multiple exception types must be parenthesized" },
 };
 
-const char *first_match(struct arena *a, const char *pattern, const char *text)
-{
-	regex_t compiled;
-	regmatch_t match;
-	[[maybe_unused]] int invalid = regcomp(&compiled, pattern, REG_EXTENDED | REG_NEWLINE);
-	assert(!invalid);
-	bool found = regexec(&compiled, text, 1, &match, 0) == 0;
-	regfree(&compiled);
-	return found ? arena_printf(a, "%.*s", match.rm_eo - match.rm_so, text + match.rm_so) : nullptr;
-}
-
 static const char *first_error(struct arena *a, const char *output, const char *otherwise)
 {
-	const char *error = first_match(a, FIRST_ERROR, output);
+	const char *error = regex_match(a, FIRST_ERROR, output);
 	return error ? error : otherwise;
 }
 
@@ -147,14 +135,14 @@ int version_check(const struct grading *g, struct intake *in, const json_t *buil
 	struct arena *a = &in->arena;
 	const char *error = build ? first_error(a, output, output) : output;
 	for (const struct difference *d = differences; d < differences + ARRAY_LEN(differences); d++) {
-		const char *line = first_match(a, arena_printf(a, "^.*(%s).*", d->error), error);
+		const char *line = regex_match(a, arena_printf(a, "^.*(%s).*", d->error), error);
 		const char *options = d->tool->options;
 		char said[BUILD_OUTPUT_MAX];
 		if (!line || (options && !build))
 			continue;
 		if (lab_build_script(g, a, in->root, d->tool->version_script, build, log, said, e) < 0)
 			return -1;
-		const char *version = first_match(a, "[0-9][0-9.]*|$", said);
+		const char *version = regex_match(a, "[0-9][0-9.]*|$", said);
 		if (strverscmp(version, d->from) < 0 || strverscmp(version, d->below) >= 0)
 			continue;
 		int rc = !options ? 0 :
@@ -163,7 +151,7 @@ int version_check(const struct grading *g, struct intake *in, const json_t *buil
 			return -1;
 		if (rc == 0)
 			return err_set(e, MISSING_TOOL "a version of %s that is not available here, and fails with %s (%s)",
-				d->tool->name, version, first_match(a, "\\S.*", line));
+				d->tool->name, version, regex_match(a, "\\S.*", line));
 		error = first_error(a, lab_build_log_head(a, log), error);
 	}
 	return 0;
