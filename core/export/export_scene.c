@@ -279,7 +279,7 @@ static void moment_add(struct reading *r, const struct event *e)
 	struct scene *s = r->s;
 	HEAP_APPEND(s->moments, s->moments_n, s->moments_cap, (struct scene_moment){ .seq = e->seq, .t_ns = e->t_ns,
 		.kind = e->kind, .src = e->src, .dst = e->dst, .msg = e->msg, .why = e->why,
-		.skipped = s->moments_n ? r->skipped : 0, .evidence = is_evidence(r, e->seq), .says = sentence(r, e),
+		.skipped = r->skipped, .evidence = is_evidence(r, e->seq), .says = sentence(r, e),
 		.body = body(r, e), .arrow = SCENE_OUTSIDE });
 	r->skipped = 0;
 }
