@@ -1,5 +1,6 @@
 #include "inquiry.h"
 
+#include "base/buf_take.h"
 #include "base/text.h"
 #include "trace/node_steps.h"
 #include "body_text.h"
@@ -350,7 +351,5 @@ const char *inquiry_abridge(struct inquiry *q, struct slice text, size_t columns
 
 const char *inquiry_take(struct inquiry *q, struct buf *b)
 {
-	const char *text = arena_printf(&q->arena, "%s", buf_cstr(b));
-	buf_done(b);
-	return text;
+	return buf_take(&q->arena, b).s;
 }

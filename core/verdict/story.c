@@ -2,6 +2,7 @@
  * that hit those. A message has one line. */
 #include <stdlib.h>
 
+#include "base/sort_order.h"
 #include "base/text.h"
 #include "trace/byzantine_mark.h"
 #include "trace/event_types.h"
@@ -171,11 +172,7 @@ static bool is_shown(const struct story *s, const struct event *e)
 	return same_type >= SAME_TYPE_MAX;
 }
 
-static int by_seq(const void *a, const void *b)
-{
-	uint64_t x = (*(const struct event *const *)a)->seq, y = (*(const struct event *const *)b)->seq;
-	return (x > y) - (x < y);
-}
+DEFINE_ORDER(by_seq, const struct event *, ->seq)
 
 /* Messages about anything else are left out, unless the check cites them or they directly led to a wrong output. */
 static void drop_unrelated(struct inquiry *q)

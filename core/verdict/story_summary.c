@@ -8,6 +8,7 @@
 #include "trace/byzantine_mark.h"
 #include "trace/event_types.h"
 #include "trace/field.h"
+#include "trace/loops.h"
 #include "trace/rows.h"
 #include "body_text.h"
 #include "inquiry.h"
@@ -356,8 +357,7 @@ static json_t *prints_of(struct inquiry *q, const struct event *handler)
 {
 	json_t *lines = json_array();
 	json_int_t count = 0;
-	for (uint64_t seq = handler->seq + 1; seq <= trace_count(q->trace); seq++) {
-		const struct event *e = trace_at(q->trace, seq);
+	FOR_TRACE(e, q->trace, handler->seq + 1) {
 		if (e->kind != EVENT_LOG || e->cause != handler->seq)
 			continue;
 		struct buf text = BUF_EMPTY;

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/shorten.h"
 #include "scenario/run_command.h"
 #include "trace/json_string.h"
@@ -87,10 +88,7 @@ static uint8_t tone_of(struct excerpt *x, struct slice text)
 
 static struct excerpt_entry *add(struct excerpt *x, const struct event *e, enum excerpt_kind kind, struct slice label)
 {
-	if (x->entries == x->cap) {
-		x->cap = 2 * x->cap + 64;
-		x->entry = xrealloc(x->entry, (size_t)x->cap * sizeof *x->entry);
-	}
+	x->entry = heap_room(x->entry, (size_t)x->entries, &x->cap, sizeof *x->entry);
 	struct excerpt_entry *entry = &x->entry[x->entries++];
 	*entry = (struct excerpt_entry){ .t_ns = e->t_ns, .seq = e->seq, .id = e->msg, .src = e->src, .dst = e->dst,
 		.kind = (uint8_t)kind };

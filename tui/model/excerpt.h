@@ -43,7 +43,8 @@ struct excerpt_entry {
 
 struct excerpt {
 	struct excerpt_entry *entry; /* owned; in the order of the run */
-	int entries, cap;
+	int entries;
+	size_t cap;
 	uint64_t first;              /* the first event that was read */
 	uint64_t tone[EXCERPT_TONES];
 	int tones;
