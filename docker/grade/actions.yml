@@ -8,9 +8,9 @@ permissions:
 env:
   LABS: raft
   PACKAGE: https://example.org/dlab.deb
-  LANGUAGES: python c go javascript java rust
   SEEDS: 3
   RUBRIC: '{}'
+  LANGUAGES: python c go javascript java rust
 jobs:
   grade:
     runs-on: ubuntu-latest

@@ -8,9 +8,9 @@ permissions:
 env:
   LABS: raft
   PACKAGE: ${{ vars.DLAB_PACKAGE }}
-  LANGUAGES: python c go javascript java rust
   SEEDS: 3
   RUBRIC: '{}'
+  LANGUAGES: python c go javascript java rust
 jobs:
   grade:
     runs-on: ubuntu-latest

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A Gradescope autograder in a bare container: its setup.sh, which downloads packages, and then its grading.
 
-usage: [DLAB_ARCHIVE=FILE] [DLAB_LANGUAGES=LIST] [DLAB_BASE_IMAGE=IMAGE] test_gradescope.py"""
+usage: [TEST_ARCHIVE=FILE] [TEST_LANGUAGES=LIST] [DLAB_BASE_IMAGE=IMAGE] test_gradescope.py"""
 import json
 import os
 import re
@@ -34,7 +34,7 @@ class Gradescope(GradingTest):
         if engine.missing or not shutil.which("micromamba"):
             raise unittest.SkipTest(engine.missing or "micromamba is not installed")
         dlab(*"grade --package gradescope --labs echo --storms 3 -n 1 --languages".split(),
-             os.environ.get("DLAB_LANGUAGES", "c,javascript"), *filter(None, [os.environ.get("DLAB_ARCHIVE")]),
+             os.environ.get("TEST_LANGUAGES", "c,javascript"), *filter(None, [os.environ.get("TEST_ARCHIVE")]),
              cwd=self.folder)
         top = self.folder / "autograder"
         with zipfile.ZipFile(self.folder / "grades/autograder.zip") as files:
