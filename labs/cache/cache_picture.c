@@ -1,5 +1,6 @@
 /* cache_picture.c - the latest step for each key at the web servers, the cache servers and the store. The messages
  * between nodes are the learner's, so a cache server's row needs a field `key` in them. */
+#include "compare.h"
 #include "field.h"
 #include "parts/elective_pictures.h"
 
@@ -31,8 +32,7 @@ static void reply(const struct observation *o)
 
 static bool is_acknowledgement(const struct observation *o)
 {
-	return o->type.n >= strlen("_ok") && !memcmp(o->type.s + o->type.n - strlen("_ok"), "_ok", strlen("_ok")) &&
-		!field_value(o->body, "value").s;
+	return slice_ends_with(o->type, "_ok") && !field_value(o->body, "value").s;
 }
 
 static void put_at_cache(const struct observation *o, struct slice keyed)

@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "parts/elective_pictures.h"
 
 enum { BYTES_SHOWN = 6, FIELDS_SHOWN = 8, VARINT_BITS = 64, GROUP_BITS = 7, MORE = 0x80 };
@@ -133,9 +134,9 @@ static void reply(const struct observation *o)
 			return;
 	struct chart_text type = chart_text_of(o->type);
 	picture_reset(o, 0);
-	if (!strncmp(type.s, "varint", strlen("varint")))
+	if (starts_with(type.s, "varint"))
 		draw_varint(&r);
-	else if (!strncmp(type.s, "avro", strlen("avro")))
+	else if (starts_with(type.s, "avro"))
 		draw_avro(&r);
 	else
 		draw_protobuf(&r);

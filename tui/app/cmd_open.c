@@ -4,6 +4,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/compare.h"
 #include "cli/command/cmd.h"
 #include "cli/tool/doctor_trials.h"
 #include "export/runfile.h"
@@ -47,7 +48,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 static bool names_store(char *const *words)
 {
 	for (; *words && strcmp(*words, "--") != 0; words++)
-		if (strcmp(*words, "--store") == 0 || strncmp(*words, "--store=", strlen("--store=")) == 0)
+		if (strcmp(*words, "--store") == 0 || starts_with(*words, "--store="))
 			return true;
 	return false;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/compare.h"
 #include "base/file_list.h"
 #include "base/shorten.h"
 #include "demos/demo_clock.h"
@@ -42,7 +43,7 @@ static bool is_sim(char *const *words)
 			return true;
 		if (strcmp(*words, "--fabric") == 0 || strcmp(*words, "-f") == 0)
 			fabric = words[1];
-		else if (strncmp(*words, "--fabric=", strlen("--fabric=")) == 0)
+		else if (starts_with(*words, "--fabric="))
 			fabric = *words + strlen("--fabric=");
 		else if (word_in(*words, "--image --compose")) /* their words may have a lab's name */
 			return false;
@@ -57,8 +58,8 @@ static char **find_serve_words(char *const *words)
 	for (; *words && strcmp(*words, "--") != 0; words++)
 		if (word_in(*words, "--public-url --bind"))
 			found = live_add_words(found, (char *[]){ words[0], words[1], NULL });
-		else if (word_in(*words, "--serve --share --compose") || strncmp(*words, "--bind=", strlen("--bind=")) == 0 ||
-			strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
+		else if (word_in(*words, "--serve --share --compose") || starts_with(*words, "--bind=") ||
+			starts_with(*words, "--public-url="))
 			found = live_add_words(found, (char *[]){ *words, NULL });
 	return found;
 }
@@ -148,7 +149,7 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 		control_stop(c);
 		const char *address = NULL;
 		for (char **word = serve_words; *word; word++)
-			if (strncmp(*word, "--bind", strlen("--bind")) == 0)
+			if (starts_with(*word, "--bind"))
 				address = strchr(*word, '=') ? strchr(*word, '=') + 1 : word[1];
 		listener_share_with_children(address);
 		c->serve_words = serve_words;

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/compare.h"
 #include "screen/picture.h"
 #include "views/draw.h"
 #include "demo_frames.h"
@@ -47,8 +48,8 @@ static void widen(struct bounds *b, const struct grid *g)
 			const struct cell *cell = &g->cells[y * g->w + x];
 			if (cell->c == ' ' && !(cell->look & LOOK_REVERSE))
 				continue;
-			b->left = x < b->left ? x : b->left;
-			b->top = y < b->top ? y : b->top;
+			b->left = int_min(x, b->left);
+			b->top = int_min(y, b->top);
 			b->right = x < b->right ? b->right : x + 1;
 			b->bottom = y < b->bottom ? b->bottom : y + 1;
 		}

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/compare.h"
 #include "base/files.h"
 #include "scenario/run_command.h"
 #include "scenario/scenario_syntax.h"
@@ -28,7 +29,7 @@ static int add_action(struct experiment *x, struct experiment_action *list, size
 	*action = (struct experiment_action){ .commands = "" };
 	for (const char *command; (command = strsep(&text, ";"));) {
 		command += strspn(command, " ");
-		if (!text && strncmp(command, "go ", strlen("go ")) == 0)
+		if (!text && starts_with(command, "go "))
 			return syntax_go(slice_of(command + strlen("go ")), &action->length_ns, e);
 		action->commands = arena_printf(&x->arena, "%s%s\n", action->commands, command);
 	}

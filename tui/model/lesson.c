@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/compare.h"
 #include "base/markdown.h"
 #include "course/course_view.h"
 #include "learner/lessons/guide.h"
@@ -282,7 +283,7 @@ bool lesson_tick(struct dash *d)
 
 static const char *skip_parts(const char *text)
 {
-	while (strncmp(text, "## Part ", strlen("## Part ")) == 0) {
+	while (starts_with(text, "## Part ")) {
 		const char *next = strstr(text, "\n## ");
 		text = next ? next + 1 : "";
 	}

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "base/compare.h"
+
 enum { PEEK = 32 };
 
 /* Where a move starts: at the selected row, or else just beside the playhead. */
@@ -122,7 +124,7 @@ bool list_move(struct dash *d, int by)
 		return false;
 	list_select(d, at);
 	if (*above != LIST_ROW_UNSET)
-		*above = *above + moved < 0 ? 0 : *above + moved;
+		*above = int_max(0, *above + moved);
 	return true;
 }
 

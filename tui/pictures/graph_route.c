@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/array.h"
+#include "base/compare.h"
 #include "graph.h"
 
 enum {
@@ -238,7 +239,7 @@ static void aim(struct router *r, const struct graph_edge *e)
 static void route_straight(const struct graph *g, struct graph_edge *e)
 {
 	struct rect from = g->vertex[e->from].box, to = g->vertex[e->to].box, a = graph_centre(from), b = graph_centre(to);
-	int across = b.x - a.x, down = b.y - a.y, n = abs(across) > abs(down) ? abs(across) : abs(down);
+	int across = b.x - a.x, down = b.y - a.y, n = int_max(abs(across), abs(down));
 	uint8_t direction = 2 * abs(down) > abs(across) ? (down > 0 ? SOUTH : NORTH) : (across > 0 ? EAST : WEST);
 	e->step = xcalloc((size_t)n + 1, sizeof *e->step);
 	for (int i = 1; i < n; i++) {

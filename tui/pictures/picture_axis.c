@@ -352,18 +352,21 @@ static void label_point(struct axis_painter *p, const struct axis_item *it)
 
 /* --- the picture --- */
 
+static void draw_each(struct axis_painter *p, enum axis_shape shape,
+	void (*draw)(struct axis_painter *, const struct axis_item *))
+{
+	for (struct axis_item *it = p->l.item; it < p->l.item + p->l.items; it++)
+		if (it->r.h && it->shape == shape)
+			draw(p, it);
+}
+
 static void draw_items(struct axis_painter *p)
 {
-	struct axis_item *first = p->l.item, *end = first + p->l.items;
-	for (struct axis_item *it = first; it < end; it++)
+	for (struct axis_item *it = p->l.item; it < p->l.item + p->l.items; it++)
 		if (it->r.h && it->shape == AXIS_BAR)
 			draw_bar(p, it);
-	for (struct axis_item *it = first; it < end; it++)
-		if (it->r.h && it->shape == AXIS_LINE)
-			draw_line(p, it);
-	for (struct axis_item *it = first; it < end; it++)
-		if (it->r.h && it->shape == AXIS_POINT)
-			draw_point(p, it);
+	draw_each(p, AXIS_LINE, draw_line);
+	draw_each(p, AXIS_POINT, draw_point);
 }
 
 static void draw_arrows(struct axis_painter *p)
@@ -376,15 +379,12 @@ static void draw_arrows(struct axis_painter *p)
 /* Points come before bars, because the layout has reserved room for their labels. */
 static void draw_labels(struct axis_painter *p)
 {
-	struct axis_item *first = p->l.item, *end = first + p->l.items;
-	for (struct axis_item *it = first; it < end; it++)
+	for (struct axis_item *it = p->l.item; it < p->l.item + p->l.items; it++)
 		if (it->r.h && it->shape == AXIS_LINE)
 			draw_head(p, it);
 		else if (it->r.h && it->shape == AXIS_POINT)
 			label_point(p, it);
-	for (struct axis_item *it = first; it < end; it++)
-		if (it->r.h && it->shape == AXIS_BAR)
-			label_bar(p, it);
+	draw_each(p, AXIS_BAR, label_bar);
 }
 
 void picture_axis(const struct picture_view *v, struct rect r)

@@ -3,6 +3,7 @@
  * HTML in the source is shown as text. The two paragraphs around an answer or a fold are the only exception. */
 #include <ctype.h>
 
+#include "base/compare.h"
 #include "export/export.h"
 #include "learner/lessons/manual.h"
 #include "site.h"
@@ -148,7 +149,7 @@ static void end_strong(struct markup *m)
 {
 	const char *block = buf_cstr(m->html) + m->block_start;
 	bool has_entries = m->page->kind == SITE_MANUAL && word_in(m->page->word, MANUAL_PAGES_WITH_ENTRIES);
-	if (has_entries && strncmp(block, "<strong>", strlen("<strong>")) == 0) {
+	if (has_entries && starts_with(block, "<strong>")) {
 		const char *term = take_block(m) + strlen("<strong>");
 		end_section(m);
 		m->anchor = new_anchor(m);

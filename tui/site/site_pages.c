@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/array.h"
+#include "base/compare.h"
 #include "base/files.h"
 #include "base/workspace.h"
 #include "course/course_copy.h"
@@ -261,8 +262,7 @@ static const struct site_page *page_at(const struct site *s, const char *path)
 const char *site_resolve(struct site *s, const struct site_page *from, struct slice link)
 {
 	const char *text = arena_printf(&s->arena, "%.*s", SLICE_ARG(link));
-	if (*text == '#' || strncmp(text, "https://", strlen("https://")) == 0 ||
-	    strncmp(text, "http://", strlen("http://")) == 0)
+	if (*text == '#' || starts_with(text, "https://") || starts_with(text, "http://"))
 		return text;
 	char *own = from->lab ? course_lesson_file(text) : NULL;
 	const char *picture = own ? add_picture(s, own) : NULL;

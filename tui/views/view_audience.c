@@ -1,5 +1,6 @@
 #include "view_audience.h"
 
+#include "base/compare.h"
 #include "screen/overflow.h"
 #include "serve/serve_options.h"
 
@@ -35,7 +36,7 @@ static long long most_recent_requests(const json_t *rows)
 /* A request has one cell, until the busiest node's bar would be too long. Rounding up keeps a rare outcome visible. */
 static void draw_outcome_bar(struct grid *g, struct rect r, const json_t *row, long long most)
 {
-	int room = (r.w < AUDIENCE_BAR_W ? r.w : AUDIENCE_BAR_W) - VISITOR_OUTCOMES;
+	int room = int_min(r.w, AUDIENCE_BAR_W) - VISITOR_OUTCOMES;
 	for (int outcome = 0; outcome < VISITOR_OUTCOMES && room > 0; outcome++) {
 		long long count = outcome_count(row, "recent", outcome);
 		r.w = (int)(most <= room ? count : (count * room + most - 1) / most);
