@@ -172,6 +172,12 @@ class Reset(Practice):
             self.dlab("next", lab)
             self.assertEqual(self.current_lab(), lab)
 
+    def test_a_reset_says_that_it_left_the_hints(self):
+        self.dlab("hint echo one")
+        hints = self.work / ".dlab/hints.json"
+        hints.write_text(json.dumps({**json.loads(hints.read_text()), "_format": 99}))
+        self.assertIn("hints were not reset", self.dlab("reset echo"))
+
     def test_an_undone_reset_leaves_points_and_hints_as_they_were(self):
         self.node.write_text(RIGHT)
         self.dlab("test echo -t one")

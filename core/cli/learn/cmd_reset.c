@@ -136,7 +136,7 @@ static char *attempt_name(const struct reset *r)
 
 static void switch_hints(const struct reset *r, const char *arriving)
 {
-	struct err ignored;
+	struct err e;
 	json_t *hints = hint_memory_read(&r->w), *seen = json_get(hints, r->lab->id);
 	if (seen)
 		json_object_set(hints, r->attempt, seen);
@@ -144,8 +144,8 @@ static void switch_hints(const struct reset *r, const char *arriving)
 		json_object_del(hints, r->lab->id);
 	else if (json_get(hints, arriving))
 		json_object_set(hints, r->lab->id, json_get(hints, arriving));
-	if (json_object_size(hints) && hint_memory_check(&r->w, hints, &ignored) == 0)
-		(void)hint_memory_write(&r->w, hints, &ignored);
+	if (json_object_size(hints) && (hint_memory_check(&r->w, hints, &e) || hint_memory_write(&r->w, hints, &e)))
+		fprintf(stderr, "dlab: the hints were not reset: %s\n", e.text);
 	json_decref(hints);
 }
 
