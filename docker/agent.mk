@@ -20,12 +20,13 @@ $(BUILD)/docker/Dockerfile: docker/Dockerfile $(BUILD)/agent_id.h
 	@mkdir -p $(@D)
 	$(call say,GEN,$@)sed 's/#define AGENT_ID /LABEL org.dlab.agent=/' $(BUILD)/agent_id.h | cat docker/Dockerfile - > $@
 
-$(BUILD)/docker/runtime.Dockerfile: docker/runtime.Dockerfile
+IMAGE_FILES = $(BUILD)/docker/runtime.Dockerfile $(BUILD)/docker/install-toolchain
+$(IMAGE_FILES): $(BUILD)/%: %
 	@mkdir -p $(@D)
 	$(call say,GEN,$@)cp $< $@
 
 # The build context from which dlab builds its images on first use (core/docker/docker_image.h).
-$(BUILD)/docker/agent-image.tar: $(BUILD)/docker/Dockerfile $(BUILD)/docker/runtime.Dockerfile $(BUILD)/docker/dlab-agent
+$(BUILD)/docker/agent-image.tar: $(BUILD)/docker/Dockerfile $(IMAGE_FILES) $(BUILD)/docker/dlab-agent
 	$(call say,TAR,$@)tar -C $(@D) --owner=0 --group=0 --numeric-owner --mode=755 --mtime=@0 -cf $@ $(^F)
 
 # Sanitized builds and systems without a static C library get a dlab without the agent.

@@ -146,12 +146,14 @@ coverage: deps-all deps-docker ## report which lines of core/ and tui/ CI's suit
 # Clang reads every file for aarch64, where char is unsigned, so one pass finds its warnings and that processor's.
 # Files that differ between processors are compiled for both. Nothing is linked, so the host's library headers suffice.
 PER_PROCESSOR = $(filter core/vtime/%,$(SOURCES)) $(shell grep -liE '__(aarch64|x86_64)' $(SOURCES) docker/*.c)
-AARCH64 = CC="$(CLANG) --target=aarch64-linux-gnu -idirafter /usr/include/$$(uname -m)-linux-gnu"
+AARCH64 = --target=aarch64-linux-gnu -idirafter /usr/include/$$(uname -m)-linux-gnu
+# Most constants are unnamed enums, so arithmetic with a double is no mistake.
+strict_clang = $(SUBMAKE) WERROR=1 CC="$(CLANG) $(2)" CFLAGS="-Wno-enum-float-conversion $(3)" BUILD=$(1)
 strict: deps-all ## compile with gcc, with clang and for aarch64; warnings are errors
 	+@$(SUBMAKE) WERROR=1 BUILD=$(if $(WERROR),$(BUILD),build-gcc) programs
-	+@$(SUBMAKE) WERROR=1 CC=$(CLANG) BUILD=build-clang $(PER_PROCESSOR:%.c=build-clang/%.o)
-	+@$(SUBMAKE) WERROR=1 $(AARCH64) BUILD=build-aarch64 $(PER_PROCESSOR:%.c=build-aarch64/%.o)
-	+@$(SUBMAKE) WERROR=1 $(AARCH64) CFLAGS=-fsyntax-only BUILD=build-aarch64/syntax objects test-objects
+	+@$(call strict_clang,build-clang) $(PER_PROCESSOR:%.c=build-clang/%.o)
+	+@$(call strict_clang,build-aarch64,$(AARCH64)) $(PER_PROCESSOR:%.c=build-aarch64/%.o)
+	+@$(call strict_clang,build-aarch64/syntax,$(AARCH64),-fsyntax-only -Qunused-arguments) objects test-objects
 
 lint: deps-lint ## run the linters and the type checker on files added since 0.2.0 (FILES="a.c b.py": only these, with path analysis)
 	+@$(SUBMAKE) run-lint

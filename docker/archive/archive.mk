@@ -8,11 +8,6 @@ ifeq ($(BUILD),$(ARCHIVE_BUILD))
 LDFLAGS_ALL += -Wl,--disable-new-dtags,-rpath,'$$ORIGIN/../lib/dlab'
 endif
 
-# runtime.Dockerfile runs the same installer as this folder's Dockerfile.
-$(BUILD)/docker/agent-image.tar: $(BUILD)/docker/install-toolchain
-$(BUILD)/docker/install-toolchain: docker/install-toolchain
-	$(call say,GEN,$@)install -D $< $@
-
 .PHONY: archive archive-in-container
 archive: ## build build/dlab-VERSION-linux-MACHINE.tar.gz, which runs wherever it is unpacked; needs Docker (SOLUTIONS=no)
 	@command -v docker >/dev/null || { echo 'make archive needs Docker, to build on Debian 11.' >&2; exit 1; }

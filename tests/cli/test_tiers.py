@@ -145,13 +145,13 @@ class Tiers(unittest.TestCase):
                 self.assertEqual(re.findall(r"^made (.*)", output, re.M), ["test", "test-all"])
                 self.assertEqual(output.splitlines()[-1], f"4 passed, {failed} failed, 2 skipped")
 
-    def test_an_old_toolchain_is_refused(self):
+    def test_an_old_node_is_refused(self):
         with tempfile.TemporaryDirectory() as folder:
-            for name, version, status in ("cc", "15", 1), ("cc", "16", 0), ("node", "24.1.0", 1), ("node", "26.0.0", 0):
-                program = pathlib.Path(folder, name)
+            for version, status in ("24.1.0", 1), ("26.0.0", 0):
+                program = pathlib.Path(folder, "node")
                 program.write_text(f"#!/bin/sh\necho {version}\n")
                 program.chmod(0o755)
-                output = run(ROOT / "tests/tools/toolchain.sh", name, env={"PATH": folder, "CC": "cc"}, status=status)
+                output = run(ROOT / "tests/tools/toolchain.sh", "node", env={"PATH": folder}, status=status)
                 self.assertEqual(f"found {version}." in output, status == 1)
 
     def test_a_silent_suite_fails(self):

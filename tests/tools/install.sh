@@ -143,7 +143,7 @@ case $1 in all)
 	want clang-22 command -v clang-22
 	want llvm-22 command -v llvm-cov-22
 	want libclang-rt-22-dev installed '/usr/lib/llvm-22/lib/clang/22/lib/*/libclang_rt.fuzzer*.a'
-	want libc6-dev-arm64-cross test -e /usr/aarch64-linux-gnu/include/stdio.h
+	want "gcc-aarch64-linux-gnu libc6-dev-arm64-cross" command -v aarch64-linux-gnu-gcc # clang uses its libraries
 	want libclang-rt-dev installed '/usr/lib/llvm-14/lib/clang/*/lib/linux/libclang_rt.asan*.a' # a learner's clang
 	want valgrind command -v valgrind
 	want gdb command -v gdb
