@@ -21,6 +21,7 @@
 
 #include "base/pass.h"
 #include "process/hoard.h"
+#include "trace/event_types.h"
 #include "container_state.h"
 #include "pod.h"
 
@@ -67,7 +68,7 @@ static _Noreturn void become(char **argv, const int theirs[PIPES])
 	execvp(argv[0], argv);
 	if (errno == ENOENT && strcmp(argv[0], "python3") == 0)
 		try_borrowed_python(argv);
-	fprintf(stderr, "cannot start %s in the container: %s\n", argv[0], strerror(errno));
+	fprintf(stderr, "cannot start %s" UNSTARTED_MARK "%s\n", argv[0], strerror(errno));
 	fflush(stderr);
 	_exit(EXIT_NO_COMMAND);
 }

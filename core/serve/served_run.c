@@ -231,7 +231,7 @@ static void announce_project(struct served_run *s)
 /* docker/node.c writes this line. */
 static bool lacks_shell(const struct run_spec *spec, const struct result *r)
 {
-	return spec->image && r->stderr_tail && strstr(r->stderr_tail, "sh in the container: No such file");
+	return spec->image && r->stderr_tail && strstr(r->stderr_tail, "sh" UNSTARTED_MARK "No such file");
 }
 
 void served_run_explain_start(const struct run_spec *spec, struct result *r)

@@ -103,6 +103,8 @@ static inline bool event_is_probe(const struct event *e)
 
 /* In the text of a START, this precedes the node's config. */
 #define START_CONFIG_MARK "; config: "
+/* In a node's log, between a program that the agent could not start and the reason. */
+#define UNSTARTED_MARK " in the container: "
 /* SLICE_NONE unless the event is a START with a config. */
 struct slice event_start_config(const struct event *);
 

@@ -176,7 +176,8 @@ void reachability_print_cuts(struct buf *b, const struct moment *m, const struct
 	struct buf text = BUF_EMPTY;
 	int side[NODES_MAX], sides = find_sides(m, l->nodes, lanes_all_nodes(l), side);
 	for (int which = 0; which < sides && sides > 1; which++) {
-		buf_str(&text, which ? " | " : m->is_probe ? "" : "partition ");
+		if (which || !m->is_probe)
+			buf_str(&text, which ? " | " : PARTITION_LABEL);
 		reachability_print_names(&text, l, reachability_members(side, l->nodes, which));
 	}
 	for (int from = 0; from < count; from++)

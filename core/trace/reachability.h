@@ -28,6 +28,7 @@ void reachability_print_absent(struct buf *, const struct moment *, lane_set mem
 void reachability_print_cut_off(struct buf *, const struct lanes *, const int side[NODES_MAX], int node);
 /* Appends "n1 n3 n5-n12". */
 void reachability_print_names(struct buf *, const struct lanes *, lane_set);
+#define PARTITION_LABEL "partition "
 /* Appends the blocked links among the first `count` lanes, or nothing:
  * "partition n1 | n2 n3 n4, partial partition n2 | n3, one-way cut n4 > n2 n3". */
 void reachability_print_cuts(struct buf *, const struct moment *, const struct lanes *, int count);

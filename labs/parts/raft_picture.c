@@ -67,11 +67,13 @@ static void report_log(const struct observation *o)
 		forget_after(o, index);
 }
 
+#define VOTED "voted "
+
 /* A second vote in a term does not hide the first. */
 static void put_vote(const struct observation *o, struct chart_column *c, const char *candidate)
 {
-	struct chart_text old = chart_cell(c, o->node)->text, text = chart_printf("voted %s", candidate);
-	if (!strncmp(old.s, "voted ", strlen("voted ")))
+	struct chart_text old = chart_cell(c, o->node)->text, text = chart_printf(VOTED "%s", candidate);
+	if (!strncmp(old.s, VOTED, strlen(VOTED)))
 		text = strcmp(strrchr(old.s, ' ') + 1, candidate) ? chart_printf("%s, then %s", old.s, candidate) : old;
 	picture_put(o, c, o->node, chart_colour(c->name.s), text.s);
 }

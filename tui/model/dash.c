@@ -87,7 +87,6 @@ static void forget_place(struct dash *d)
 	d->row = d->list_row = LIST_ROW_UNSET;
 	d->from_ns = d->to_ns = 0;
 	d->picture = 0;
-	d->quiet_ns = 0;
 	d->filter = (struct filter){ 0 };
 }
 

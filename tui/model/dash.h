@@ -183,7 +183,6 @@ struct dash {
 	bool message_is_echo;       /* it only repeats a command that was sent */
 	bool message_is_progress;   /* it says that nodes are starting, so later news of the start replaces it */
 	bool message_bad, quit;
-	int64_t quiet_ns;           /* how long nothing new came of a live run */
 };
 
 void dash_init(struct dash *, bool ascii);

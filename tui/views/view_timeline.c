@@ -130,8 +130,8 @@ static void draw_cut(struct timeline *t, struct rect r, const struct period *p)
 		survey_moment(&t->d->survey, t->d->source, p->seq, &m);
 		reachability_print_cuts(&cuts, &m, l, l->nodes + (t->d->survey.services ? SERVICES : 0));
 	}
-	const char *words = buf_cstr(&cuts);
-	buf_str(&label, strncmp(words, "partition ", strlen("partition ")) ? words : words + strlen("partition "));
+	bool has_label = slice_starts_with(buf_as_slice(&cuts), PARTITION_LABEL);
+	buf_str(&label, buf_cstr(&cuts) + (has_label ? strlen(PARTITION_LABEL) : 0));
 	buf_done(&cuts);
 	draw_bracket(t, r, p->detail ? LOOK_DIM : LOOK_RED, &label);
 }

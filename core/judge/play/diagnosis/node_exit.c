@@ -60,7 +60,7 @@ const char *image_library_hint(const struct play *p)
 	const char *log = p->result->stderr_tail;
 	if (!log || !p->ops->in_containers)
 		return NULL;
-	if (strstr(log, "ModuleNotFoundError") || strstr(log, "ImportError") || strstr(log, " in the container: "))
+	if (strstr(log, "ModuleNotFoundError") || strstr(log, "ImportError") || strstr(log, UNSTARTED_MARK))
 		return "the node ran in a Docker image, which lacks this machine's programs and installed packages. Activate "
 			"a virtual environment that has the packages, or choose an image with --image (`dlab guide docker`)";
 	bool too_old = strstr(log, ": version `") && strstr(log, "' not found");
