@@ -6,8 +6,8 @@
 #include "judge/play/live/live_load.h"
 #include "judge/play/live/monitor.h"
 #include "trace/field.h"
-#include "bench.h"
 #include "trace/loops.h"
+#include "bench.h"
 
 enum {
 	WARM_UP_ROUNDS = 2,

@@ -3,15 +3,15 @@
  *
  * The page may be opened by somebody who does not trust whoever wrote the nodes. So it has no resource from elsewhere
  * and one script, its policy forbids any other, no text of the run ever stands in a tag, and all of it is escaped. */
-#include "verdict/code_findings.h"
-#include "export_player.h"
+#include "base/text.h"
+#include "base/workspace.h"
 #include "verdict/advice.h"
+#include "verdict/code_findings.h"
 #include "verdict/explanation.h"
+#include "export_player.h"
 #include "export_scene.h"
 #include "plot_svg.h"
 #include "repeat_command.h"
-#include "base/text.h"
-#include "base/workspace.h"
 
 extern const struct export_format export_html, export_html_player;
 

@@ -2,13 +2,13 @@
  * for player.js, which says their form.
  *
  * The board is the one of the dashboard (board.h): it is folded here, and the page only shows it. */
+#include "base/text.h"
 #include "trace/board.h"
 #include "trace/byzantine_mark.h"
-#include "export_player.h"
 #include "trace/lab_terms.h"
 #include "trace/reachability.h"
-#include "base/text.h"
 #include "trace/work_meter.h"
+#include "export_player.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -4,9 +4,9 @@
 
 #include "base/array.h"
 #include "base/compare.h"
-#include "trace/moment.h"
-#include "trace/lab_terms.h"
 #include "base/text.h"
+#include "trace/lab_terms.h"
+#include "trace/moment.h"
 
 enum { EVIDENCE = 64, TEXT_BYTES = 1000 };
 

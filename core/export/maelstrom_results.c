@@ -1,5 +1,5 @@
-#include "maelstrom_store.h"
 #include "trace/loops.h"
+#include "maelstrom_store.h"
 
 static void add_valid(struct edn_map *m, enum verdict v)
 {

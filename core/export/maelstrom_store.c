@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "base/files.h"
-#include "plot_svg.h"
 #include "trace/loops.h"
+#include "plot_svg.h"
 
 #define STORE "store"
 

@@ -8,8 +8,8 @@
 #ifndef DLAB_INTERCEPTOR_H
 #define DLAB_INTERCEPTOR_H
 
-#include "fabric.h"
 #include "trace/byzantine_mark.h"
+#include "fabric.h"
 
 enum { DELIVERIES_MAX = 3 };
 

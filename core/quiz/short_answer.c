@@ -11,8 +11,8 @@
 #include "scenario/run_command.h"
 #include "session/attack.h"
 #include "trace/call_origin.h"
-#include "search.h"
 #include "trace/loops.h"
+#include "search.h"
 
 enum { STEPS_MAX = 10, WINDOW_MAX = 108, ANSWER_COST = 6000, PAUSE_MS = 1000, COMMAND_MAX = 200, EVENTS_MAX = 50000 };
 

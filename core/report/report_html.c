@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "learner/catalogue/catalogue.h"
-#include "verdict/code_findings.h"
-#include "verdict/advice.h"
-#include "verdict/explanation.h"
 #include "export/export.h"
+#include "learner/catalogue/catalogue.h"
 #include "trace/phase_log.h"
+#include "verdict/advice.h"
+#include "verdict/code_findings.h"
+#include "verdict/explanation.h"
 #include "report.h"
 
 static unsigned earned(const struct lab_report *l)

@@ -6,16 +6,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/compare.h"
+#include "base/file_list.h"
+#include "base/text.h"
+#include "fabric/server_node.h"
 #include "judge/lab/call_target.h"
 #include "judge/lab/calls.h"
-#include "base/file_list.h"
-#include "base/compare.h"
-#include "net/libmicrohttpd.h"
 #include "judge/lab/registry.h"
+#include "net/libmicrohttpd.h"
 #include "trace/rows.h"
-#include "fabric/server_node.h"
 #include "share_link.h"
-#include "base/text.h"
 
 enum {
 	IDLE_WAIT_MS = 20,

@@ -5,15 +5,15 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "verdict/code_findings.h"
 #include "judge/lab/claims.h"
-#include "judge/play/kit.h"
-#include "learner/lessons/lesson_view.h"
 #include "judge/lab/phase.h"
 #include "judge/lab/registry.h"
 #include "judge/play/diagnosis/slips.h"
-#include "teller.h"
+#include "judge/play/kit.h"
+#include "learner/lessons/lesson_view.h"
+#include "verdict/code_findings.h"
 #include "verdict/verdict_text.h"
+#include "teller.h"
 
 #include <cmocka.h>
 

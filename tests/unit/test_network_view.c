@@ -8,11 +8,11 @@
 #include <cmocka.h>
 
 #include "input/action.h"
-#include "trace/event_types.h"
 #include "screen/palette.h"
+#include "screen/picture.h"
+#include "trace/event_types.h"
 #include "views/diagram.h"
 #include "views/network.h"
-#include "screen/picture.h"
 
 static const char run_file[] = "network-view.db";
 

@@ -18,14 +18,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "judge/rules/bank.h"
 #include "judge/lab/calls.h"
-#include "trace/canon.h"
-#include "judge/rules/counter.h"
-#include "judge/play/kit.h"
 #include "judge/parts/state_reads.h"
+#include "judge/play/kit.h"
+#include "judge/rules/bank.h"
+#include "judge/rules/counter.h"
 #include "judge/rules/shares.h"
 #include "judge/rules/versions.h"
+#include "trace/canon.h"
 #include "teller.h"
 
 #include <cmocka.h>

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "teller.h"
 #include "judge/play/scene.h"
+#include "teller.h"
 
 #include <cmocka.h>
 

@@ -4,10 +4,10 @@
 #include "model.h"
 
 #include "base/json.h"
-#include "grade/score/semester.h"
 #include "grade/score/likeness.h"
-#include "judge/lab/registry.h"
 #include "grade/score/rubric.h"
+#include "grade/score/semester.h"
+#include "judge/lab/registry.h"
 
 static bool is_near(double a, double b)
 {

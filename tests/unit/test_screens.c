@@ -8,15 +8,15 @@
 
 #include <cmocka.h>
 
-#include "input/action.h"
+#include "base/files.h"
 #include "cli/command/cmd.h"
-#include "model/dash.h"
 #include "demos/demo.h"
 #include "demos/demo_frames.h"
-#include "judge/play/live/scenario_files.h"
-#include "base/files.h"
-#include "golden.h"
+#include "input/action.h"
 #include "judge/lab/registry.h"
+#include "judge/play/live/scenario_files.h"
+#include "model/dash.h"
+#include "golden.h"
 
 /* A roadmap of its own, in the place of the program's: a new lab changes no screen here. */
 extern const struct lab lab_echo, lab_sockets, lab_exactly_once, lab_unique_ids, lab_broadcast, lab_raft, lab_raft_kv;

@@ -1,8 +1,8 @@
 /* The store: what is written is read back as it was; at every moment, after a SIGKILL, on a full disk; and what
  * was not written by dlab, or was changed since, is refused with a sentence. */
-#include "trace/store/store.h"
-#include "trace/event_types.h"
 #include "base/owner.h"
+#include "trace/event_types.h"
+#include "trace/store/store.h"
 
 #include <errno.h>
 #include <fcntl.h>

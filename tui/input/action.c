@@ -4,24 +4,24 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "model/cluster_pictures.h"
+#include "judge/lab/mit_course.h"
+#include "judge/play/live/live_lie.h"
 #include "learner/catalogue/catalogue.h"
+#include "model/cluster_pictures.h"
 #include "model/failure_screen.h"
-#include "guide_keys.h"
 #include "model/injection.h"
-#include "key_actions.h"
 #include "model/lesson.h"
 #include "model/list.h"
-#include "judge/play/live/live_lie.h"
-#include "menu.h"
-#include "judge/lab/mit_course.h"
 #include "model/own_cluster.h"
 #include "model/own_code.h"
-#include "prompt.h"
-#include "scenario/scenario_syntax.h"
 #include "model/sharing.h"
+#include "scenario/scenario_syntax.h"
 #include "screen/theme.h"
 #include "vtime/time_units.h"
+#include "guide_keys.h"
+#include "key_actions.h"
+#include "menu.h"
+#include "prompt.h"
 
 enum { SPEED_STEPS = 10, PAGE = 15, ZOOM_LEAST_NS = 1000000 };
 

@@ -1,11 +1,11 @@
 /* lesson_pages.c - the text of the lesson screen's pages that follow the tests: the step, the result, its details. */
-#include "lesson.h"
+#include "base/markdown.h"
+#include "judge/lab/mark.h"
 #include "learner/lessons/guide.h"
 #include "learner/lessons/lesson_view.h"
-#include "judge/lab/mark.h"
-#include "base/markdown.h"
 #include "learner/study/study.h"
 #include "verdict/verdict_text.h"
+#include "lesson.h"
 
 struct style lesson_style(const struct dash *d, int width)
 {

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "verdict/body_text.h"
 #include "judge/check/check_linear.h"
 #include "trace/canon.h"
 #include "trace/proto.h"
+#include "verdict/body_text.h"
 
 enum { STATES_MAX = 50000, BYTES_MAX = 32 << 20, SAME_LOOK_BACK = 400 };
 

@@ -24,8 +24,8 @@
 #include "learner/workspace/language.h"
 #include "trace/byzantine_mark.h"
 #include "trace/event_types.h"
-#include "site.h"
 #include "trace/loops.h"
+#include "site.h"
 
 enum { TESTS_MAX = 1024, TEXT_MAX = 1 << 22, REPLAY_EVENTS = 10000 };
 /* Bits of a set of faults, after those of enum fault_kind. */

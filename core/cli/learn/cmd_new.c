@@ -12,19 +12,19 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "learner/catalogue/catalogue.h"
-#include "cli/command/cmd.h"
-#include "course/course_view.h"
 #include "base/files.h"
 #include "base/go_version.h"
-#include "learner/workspace/language.h"
 #include "base/locked_folder.h"
-#include "learner/catalogue/roadmap.h"
 #include "base/sdk_version.h"
 #include "base/style.h"
-#include "course/workspace_course.h"
-#include "learner/workspace/workspace_labs.h"
 #include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "course/course_view.h"
+#include "course/workspace_course.h"
+#include "learner/catalogue/catalogue.h"
+#include "learner/catalogue/roadmap.h"
+#include "learner/workspace/language.h"
+#include "learner/workspace/workspace_labs.h"
 
 extern const struct command cmd_new;
 

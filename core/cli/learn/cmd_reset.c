@@ -7,18 +7,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/sdk_version.h"
-#include "learner/study/changes.h"
-#include "cli/command/cmd.h"
-#include "learner/workspace/exercise.h"
 #include "base/files.h"
-#include "learner/progress/hint_topic.h"
-#include "learner/workspace/language.h"
-#include "learner/progress/road.h"
-#include "judge/folder/server_lab.h"
+#include "base/sdk_version.h"
 #include "base/style.h"
-#include "learner/workspace/workspace_labs.h"
 #include "base/workspace.h"
+#include "cli/command/cmd.h"
+#include "judge/folder/server_lab.h"
+#include "learner/progress/hint_topic.h"
+#include "learner/progress/road.h"
+#include "learner/study/changes.h"
+#include "learner/workspace/exercise.h"
+#include "learner/workspace/language.h"
+#include "learner/workspace/workspace_labs.h"
 
 extern const struct command cmd_reset;
 

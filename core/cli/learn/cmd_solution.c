@@ -2,14 +2,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/command/cmd.h"
-#include "learner/catalogue/catalogue.h"
 #include "base/markdown.h"
 #include "base/pager.h"
-#include "learner/workspace/reference.h"
-#include "learner/progress/road.h"
+#include "cli/command/cmd.h"
 #include "judge/folder/server_lab.h"
+#include "learner/catalogue/catalogue.h"
 #include "learner/lessons/walk.h"
+#include "learner/progress/road.h"
+#include "learner/workspace/reference.h"
 
 extern const struct command cmd_solution;
 

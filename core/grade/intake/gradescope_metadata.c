@@ -5,11 +5,11 @@
 
 #include "base/encoding.h"
 #include "base/files.h"
-#include "grade/intake/people/identity.h"
 #include "base/install_advice.h"
-#include "records.h"
+#include "grade/intake/people/identity.h"
 #include "net/shared_library.h"
 #include "platform.h"
+#include "records.h"
 #include "timestamp.h"
 
 enum { METADATA_BYTES = 1 << 30 }; /* it has the autograder's output for every attempt */

@@ -10,8 +10,8 @@
 #include "base/language_table.h"
 #include "base/workspace.h"
 #include "judge/lab/registry.h"
-#include "starter_kit.h"
 #include "records.h"
+#include "starter_kit.h"
 
 bool locate_is_named(const char *name, const char *lab)
 {

@@ -2,21 +2,21 @@
 
 #include <stdlib.h>
 
-#include "grade/score/assignments.h"
 #include "base/base64.h"
+#include "base/compare.h"
+#include "base/files.h"
+#include "grade/intake/records.h"
+#include "grade/score/assignments.h"
+#include "grade/score/decisions.h"
+#include "grade/score/lab_tests.h"
+#include "grade/score/rubric.h"
+#include "judge/folder/lab_folder.h"
+#include "trace/phase_log.h"
 #include "verdict/advice.h"
 #include "verdict/claim_table.h"
 #include "verdict/code_findings.h"
-#include "base/compare.h"
-#include "grade/score/decisions.h"
 #include "verdict/explanation.h"
-#include "base/files.h"
 #include "grade_html.h"
-#include "judge/folder/lab_folder.h"
-#include "grade/score/lab_tests.h"
-#include "trace/phase_log.h"
-#include "grade/intake/records.h"
-#include "grade/score/rubric.h"
 
 static void add_subject(void *facts, const char *about, const char *text)
 {

@@ -8,16 +8,16 @@
 #include "raft.h"
 
 #include "judge/lab/calls.h"
-#include "trace/canon.h"
-#include "judge/play/kit.h"
 #include "judge/lab/need_field.h"
-#include "judge/play/past.h"
+#include "judge/lab/wording.h"
 #include "judge/play/diagnosis/hint_conditions.h"
-#include "raft_diagnoses.h"
+#include "judge/play/diagnosis/suspects.h"
+#include "judge/play/kit.h"
+#include "judge/play/past.h"
 #include "judge/play/scene.h"
 #include "judge/play/situation.h"
-#include "judge/play/diagnosis/suspects.h"
-#include "judge/lab/wording.h"
+#include "trace/canon.h"
+#include "raft_diagnoses.h"
 
 enum word { WORD_NEW, WORD_OTHER, WORD_NEUTRAL, WORD_VOTE, WORD_VOTE_OK, WORD_APPEND, WORD_APPEND_OK,
 	WORD_SNAPSHOT };

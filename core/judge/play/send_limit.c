@@ -5,9 +5,9 @@
 #include "judge/lab/claims.h"
 #include "judge/lab/query.h"
 #include "judge/play/diagnosis/diagnosis.h"
+#include "trace/loops.h"
 #include "kit.h"
 #include "play.h"
-#include "trace/loops.h"
 
 enum {
 	SENDS_A_SECOND = 5000, RETRIES_A_SECOND = 20, HELD_MS = 250,

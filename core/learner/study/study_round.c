@@ -2,13 +2,13 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "changes.h"
-#include "verdict/code_findings.h"
-#include "base/exit_status.h"
 #include "base/compare.h"
-#include "study.h"
+#include "base/exit_status.h"
 #include "learner/workspace/lesson_language.h"
+#include "verdict/code_findings.h"
 #include "verdict/verdict_text.h"
+#include "changes.h"
+#include "study.h"
 
 enum {
 	SETTLE_MS = 100, /* an editor may write several files */

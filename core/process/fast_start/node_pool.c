@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "preload/checkpoint_protocol.h"
-#include "fork_server.h"
 #include "process/preload_library.h"
+#include "fork_server.h"
 
 static const unsigned char checkpoint_library[] = {
 #embed <checkpoint.so> /* built from core/preload */

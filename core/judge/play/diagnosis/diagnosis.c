@@ -8,9 +8,9 @@
 #include "judge/lab/calls.h"
 #include "judge/play/faults/stored_data.h"
 #include "judge/play/kit.h"
+#include "trace/loops.h"
 #include "hint_conditions.h"
 #include "slips.h"
-#include "trace/loops.h"
 
 /* --- messages that were never delivered --- */
 

@@ -7,8 +7,8 @@
 #include "judge/lab/query.h"
 #include "judge/play/kit.h"
 #include "trace/byzantine_mark.h"
-#include "hint_conditions.h"
 #include "trace/loops.h"
+#include "hint_conditions.h"
 
 /* --- in a verdict --- */
 

@@ -1,7 +1,7 @@
 /* timer_slips.c - the rows of slips.c that are about timers. */
 #include "judge/play/kit.h"
-#include "slips.h"
 #include "trace/loops.h"
+#include "slips.h"
 
 enum {
 	SHORT_MS = 5,      /* a longer delay is more likely meant in milliseconds */
