@@ -94,6 +94,8 @@ if [ "$1 $(id -u) $(uname -m)" = "netem 0 x86_64" ]; then
 	want e2fsprogs command -v mke2fs
 fi
 if [ "$1 $(id -u)" = "arm64 0" ]; then
+	want "gcc-aarch64-linux-gnu libc6-dev-arm64-cross" command -v aarch64-linux-gnu-gcc
+	want clang-22 command -v clang-22
 	want qemu-system-arm command -v qemu-system-aarch64
 	want mmdebstrap command -v mmdebstrap
 	want e2fsprogs command -v mke2fs
