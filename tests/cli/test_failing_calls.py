@@ -13,7 +13,7 @@ CHECK = "void check(struct play *p)\n{\n\tif (a)\n\t\treject(p, 1);\n\tif (b)\n\
 MACRO = "#define reject(p, ...) reject(CHECK_HERE(p), __VA_ARGS__)\n"
 
 
-def helper(body, specifiers="static _Noreturn void"):
+def helper(body, specifiers="[[noreturn]] static void"):
     return f"{specifiers} reject(struct play *p, bool ok)\n{{\n\t{body}\n}}\n"
 
 

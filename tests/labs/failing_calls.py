@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from findings import blanked, bracketed
 
-FUNCTION = re.compile(r"^(\w[^;{}=#]*?)\b(\w+)\)?\(([^;{}]*)\)\n(\{\n.*?^\})", re.M | re.S)
+FUNCTION = re.compile(r"^([\w\[][^;{}=#]*?)\b(\w+)\)?\(([^;{}]*)\)\n(\{\n.*?^\})", re.M | re.S)
 MACRO = re.compile(r"^#define (\w+)\(((?:.*\\\n)*.*)", re.M)
 CALL = re.compile(r"\b(\w+)\)?\(")
 BYPASS = re.compile(r"^\t+\((?!void\))\w+\)\(", re.M)
@@ -37,7 +37,7 @@ class Function:
         for flag in re.findall(r"\bbool (\w+)", self.parameters):
             body = re.sub(rf"^\tif \(!?{flag}\)( \{{)?\s+(return;)?", "\t", body, flags=re.M)
         before_return = re.split(r"\breturn\b", body)[0]
-        return "_Noreturn" in self.specifiers or bool(re.search(rf"^\t\(?({names})\)?\(", before_return, re.M))
+        return "noreturn" in self.specifiers.lower() or bool(re.search(rf"^\t\(?({names})\)?\(", before_return, re.M))
 
 
 def macros_in(code):

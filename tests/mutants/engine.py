@@ -5,6 +5,7 @@ import json
 import os
 import random
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -146,7 +147,7 @@ class Copy:
         namespaces = ["unshare", "--mount", "--pid", "--net", "--ipc", "--fork", "--kill-child", "--mount-proc"]
         confined = [sys.executable, "-S", Path(__file__).resolve().with_name("confined.py"), cpu_limit, wall_limit]
         settings = {"DLAB_HOME": str(self.tree), "CMOCKA_TEST_ABORT": "1", "LC_ALL": "C.UTF-8",
-                    "PATH": "/usr/bin:" + os.environ["PATH"]}
+                    "PATH": f"{os.path.dirname(shutil.which('cc'))}:/usr/bin:{os.environ['PATH']}"}
         output = subprocess.run([str(word) for word in (*namespaces, *confined, self.state.parent, *command)],
                                 cwd=self.tree, env=settings, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, errors="replace", check=True).stdout
