@@ -29,6 +29,8 @@ static const struct tool {
 	{ "go", "env GOROOT", ".go-version" },
 	{ "rustc", "--print sysroot", NULL },
 	{ "cargo", NULL, NULL },
+	{ "cc", NULL, NULL },
+	{ "gcc", NULL, NULL },
 };
 
 /* For each tool. */

@@ -74,6 +74,16 @@ class HiddenFiles(SandboxTest):
         self.assertNotIn("sandbox hides", self.sandboxed(starter("python"), status=1))
 
 
+class Compilers(SandboxTest):
+    def test_a_compiler_that_is_linked_into_local_bin(self):
+        """As docker/install-toolchain lays it out."""
+        self.put({".local/lib/gcc/conda-meta/history": "", ".local/bin/other": "", "class/sa": starter("c")})
+        self.script(".local/lib/gcc/wrappers/cc", "echo 'a.c:1:1: error: the chosen compiler' >&2; exit 1")
+        (self.folder / ".local/bin/cc").symlink_to(self.folder / ".local/lib/gcc/wrappers/cc")
+        self.put_first(".local/bin")
+        self.assertIn("the chosen compiler", self.grade("class", status=3))
+
+
 class Interpreters(SandboxTest):
     def environment(self, folder, python=PYTHON):
         """Returns a workspace that needs the environment."""
