@@ -40,7 +40,7 @@ class Versions(GradingTest):
         self.put({"class": {**mistakes, **ungraded}})
         said = self.grade("class", status=3 if ungraded else 0)
         for name in ungraded:
-            self.assertRegex(said, f"  {name}: .*needs a version of {re.escape(tool)} that is not available here")
+            self.assertRegex(said, f"  {name}: .*a correction, or another version of {re.escape(tool)} than")
             self.assertNotIn("score", json.loads(self.output(f"students/{name}/results.json")))
         for name in mistakes:
             self.assertEqual(json.loads(self.output(f"students/{name}/results.json")).get("score"), 0, said)
@@ -63,7 +63,7 @@ class Versions(GradingTest):
             "header": in_c("", "#include <stdckdint.h>"),
             "warned": in_c('int unused = *"Error: x.c: error: ";\n\tbool b;', flags="-Wall"),
         })
-        self.assertIn(f"fails with {version_of(OLD_GCC)} ", said)
+        self.assertIn(f"GCC than {version_of(OLD_GCC)} ", said)
         self.assertIn("expected", self.output("students/semicolon/results.json"))
 
     def test_a_build_that_names_its_compiler(self):

@@ -149,9 +149,10 @@ int version_check(const struct grading *g, struct intake *in, const json_t *buil
 			lab_build_script(g, a, in->root, arena_printf(a, BUILD_WITH_OPTIONS, options), build, log, said, e);
 		if (rc < 0)
 			return -1;
+		const char *message = regex_match(a, "\\S*[Ee]rror[:[].*|\\S+:[0-9].*rror:.*", error);
 		if (rc == 0)
-			return err_set(e, MISSING_TOOL "a version of %s that is not available here, and fails with %s (%s)",
-				d->tool->name, version, regex_match(a, "\\S.*", line));
+			return err_set(e, MISSING_TOOL "a correction, or another version of %s than %s (%s)", d->tool->name,
+				version, message ? message : regex_match(a, "\\S.*", line));
 		error = first_error(a, lab_build_log_head(a, log), error);
 	}
 	return 0;
