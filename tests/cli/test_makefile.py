@@ -43,6 +43,7 @@ class Makefile(Case):
         self.assertIn("GCC 16", refusal)
         self.assertIn("toolchain.sh", refusal)
         self.make()
+        self.assertIn("was not found", self.make("CC=no-such-cc", status=2))
         self.assertEqual(self.compiled(env=self.with_old_compiler), [])  # as under sudo
 
 
