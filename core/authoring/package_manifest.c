@@ -1,9 +1,11 @@
 #include "package_manifest.h"
 
+#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/files.h"
+#include "grade/publish/score_tables.h"
 
 #define MANIFEST ".manifest"
 
@@ -54,12 +56,40 @@ static int remove_obsolete(struct arena *a, const char *out, const struct file_l
 	return 0;
 }
 
+static int read_manifest(struct arena *a, const char *out, struct buf *text, struct err *e)
+{
+	const char *path = path_join(a, out, MANIFEST);
+	return file_exists(path) ? file_read(path, MANIFEST_MAX, text, e) : 0;
+}
+
+int package_put(struct arena *a, const char *from, const char *out, const char *name, struct buf *report, struct err *e)
+{
+	const char *path = path_join(a, out, name), *old = manifest_line(a, out, name);
+	struct buf text = {};
+	int rc = read_manifest(a, out, &text, e);
+	if (rc == 0 && old && !strstr(buf_cstr(&text), old)) {
+		const char *kept = output_keep_edited(a, path, e);
+		if (kept)
+			buf_printf(report, "%s: warning: it may have had edits of yours. That version is now %s\n", path, kept);
+		rc = kept ? 0 : -1;
+	}
+	if (rc == 0 && rename(from, path) != 0)
+		rc = err_errno(e, "cannot write %s", path);
+	const char *line = rc == 0 ? manifest_line(a, out, name) : nullptr;
+	if (line) {
+		buf_str(&text, line);
+		rc = file_replace(path_join(a, out, MANIFEST), buf_as_slice(&text), e);
+	}
+	buf_done(&text);
+	return rc;
+}
+
 int package_manifest_update(struct arena *a, const char *out, const struct file_list *written, struct buf *report,
 	struct err *e)
 {
 	const char *path = path_join(a, out, MANIFEST);
 	struct buf text = BUF_EMPTY;
-	int rc = file_exists(path) ? file_read(path, MANIFEST_MAX, &text, e) : 0;
+	int rc = read_manifest(a, out, &text, e);
 	if (rc == 0)
 		rc = remove_obsolete(a, out, written, buf_cstr(&text), report, e);
 	text.n = 0;

@@ -41,7 +41,7 @@ class AutograderTest(CourseGradingTest):
 
 class Gradescope(AutograderTest):
     def package(self, out):
-        self.put({"a.deb": ""})
+        self.put({"a.deb": "!<arch>\ndebian-binary"})
         self.grade("--package", "gradescope", "a.deb", "--languages", "python", "--out", out)
         with zipfile.ZipFile(self.folder / out / "autograder.zip") as files:
             files.extract("run_autograder", self.folder / "autograder")

@@ -190,7 +190,7 @@ class Services(GradingTest):
     def test_gradescope_autograder(self):
         self.put({"late.json": late("a@example.org"), "autograder/submission/report.pdf": "",
                   "autograder/submission_metadata.json": '{"users": [{"email": "a@example.org", "sid": null}]}'})
-        self.put({"a.deb": ""})
+        self.put({"a.deb": "!<arch>\ndebian-binary"})
         self.grade("--package", "gradescope", "a.deb", "--languages", "python", "--rubric", "late.json", "--out", ".")
         with zipfile.ZipFile(self.folder / "autograder.zip") as files:
             self.assertLessEqual({"setup.sh", "dlab_package.deb"}, set(files.namelist()))

@@ -69,7 +69,7 @@ class Storms(GradingTest):
         self.assertEqual(self.scores(), {"a": 65})  # the node still fails in the part `line`, which follows the storm
 
     def test_a_package_carries_the_number(self):
-        self.put({"a.deb": ""})
+        self.put({"a.deb": "!<arch>\ndebian-binary"})
         self.grade("--package", "gradescope", "a.deb", "--languages", "python", storms=("--storms", "80"))
         with zipfile.ZipFile(self.folder / "grades/autograder.zip") as package:
             self.assertEqual(json.loads(package.read("grade.json")), {"storms": 80})

@@ -15,6 +15,7 @@ from harness import DLAB, ROOT, dlab, main, run
 VERSION = dlab("version").split()[1]
 SMALL = Path("/bin/true").read_bytes()  # a real program that needs only the C library
 FOR_ARM = SMALL[:18] + b"\xb7\0" + SMALL[20:]
+DEB = b"!<arch>\ndebian-binary"
 STUDENTS = {"dlab-course.tar.gz"}
 GITHUB = {"echo.yml", "autograder.py"}
 
@@ -93,7 +94,8 @@ class Programs(GradingTest):
 
     def test_an_instructors_own_program_that_needs_another_library(self):
         program = self.folder / "own/bin/dlab"
-        self.put({"own/bin/dlab": DLAB.read_bytes().replace(b"libmd4c.so.0\0", b"libmd5c.so.0\0"), "a.deb": "deb"})
+        self.put({"own/bin/dlab": DLAB.read_bytes().replace(b"libmd4c.so.0\0", b"libmd5c.so.0\0"),
+                  "a.deb": DEB})
         program.chmod(0o755)
         (self.folder / "libmd5c.so.0").symlink_to(re.search(r"libmd4c\S* => (\S+)", run("ldd", DLAB).stdout)[1])
         self.env["LD_LIBRARY_PATH"] = str(self.folder)
@@ -103,7 +105,7 @@ class Programs(GradingTest):
         self.assertIn("linux-x86_64.tar.gz", run(*command, cwd=self.folder, env=self.env, status=3).stderr)
         self.assertFalse((self.folder / "grades/autograder.zip").exists())
         run(*command, "a.deb", cwd=self.folder, env=self.env)
-        self.assertEqual(self.zip()["dlab_package.deb"], b"deb")
+        self.assertEqual(self.zip()["dlab_package.deb"], DEB)
         self.assertNotIn("dlab/bin/dlab", self.zip())
 
     def test_a_wrong_archive_or_language_changes_nothing(self):
@@ -114,6 +116,26 @@ class Programs(GradingTest):
                              (("--languages", "c,cobol"), '"cobol"')):
             self.assertIn(error, self.package_course(*words, status=2))
             self.assertEqual(self.written(), set())
+
+    def test_only_a_deb_or_an_archive_is_the_argument(self):
+        self.put({"a.deb": "text"})
+        for name in "a.deb", "absent.deb", "course":
+            self.assertIn("not a readable .deb", self.grade("--package", "gradescope", name, status=2))
+
+    def test_packaging_again_keeps_edited_files(self):
+        archive = self.archive(SMALL)
+        for package, path in ((lambda: self.package_course("--archive", archive), "packages/gradescope/echo.zip"),
+                              (lambda: self.package_course("--archive", archive), "packages/students/echo.yml"),
+                              (lambda: self.grade("--package", "gradescope", archive), "grades/autograder.zip"),
+                              (lambda: self.grade("--package", "actions", "https://example.org/a"), "grades/dlab.yml")):
+            file = self.folder / path
+            package()
+            package()
+            self.assertEqual(list(file.parent.glob("edited-*" + file.suffix)), [])
+            file.write_text("mine")
+            self.assertIn(f"edited-{file.name}", package())
+            self.assertEqual(file.with_name(f"edited-{file.name}").read_text(), "mine")
+            self.assertGreater(file.stat().st_size, len("mine"))
 
     def test_languages(self):
         self.package_course("--archive", self.archive(SMALL), "--languages", "goroutines,java,go")

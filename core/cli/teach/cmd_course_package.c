@@ -88,9 +88,10 @@ static int move_files(struct packaging *p, const char *name, struct err *e)
 	if (folder_make(to, e) != 0)
 		return -1;
 	for (size_t i = 0; i < files.n; i++) {
-		if (rename(below(p, from, files.path[i]), below(p, to, files.path[i])) != 0)
-			return err_errno(e, "cannot write %s", below(p, to, files.path[i]));
-		file_list_add(&p->course->arena, &p->written, below(p, name, files.path[i]));
+		const char *file = below(p, name, files.path[i]);
+		if (package_put(&p->course->arena, below(p, from, files.path[i]), p->out, file, &p->obsolete, e) != 0)
+			return -1;
+		file_list_add(&p->course->arena, &p->written, file);
 	}
 	return 0;
 }

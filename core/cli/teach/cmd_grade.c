@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "authoring/course_checks.h"
+#include "authoring/package_manifest.h"
 #include "base/files.h"
 #include "base/language_table.h"
 #include "grade/intake/people/identity.h"
@@ -55,13 +56,32 @@ static int write_package(struct grade_session *s, const struct package_settings 
 {
 	struct err e = { "" };
 	bool is_zip = s->o.package == PACKAGE_GRADESCOPE;
-	const char *path = path_join(&s->class.arena, s->o.out, is_zip ? "autograder.zip" : "dlab.yml");
-	if (is_zip ? write_zip(*settings, s->o.out, path, &e) != 0 :
-	    folder_make(s->o.out, &e) != 0 || package_write_actions(settings, path, &e) != 0)
+	struct arena *a = &s->class.arena;
+	const char *out = s->o.out, *name = is_zip ? "autograder.zip" : "dlab.yml";
+	const char *draft = arena_printf(a, "%s/.new-%s", out, name);
+	if (is_zip ? write_zip(*settings, out, draft, &e) != 0 :
+	    folder_make(out, &e) != 0 || package_write_actions(settings, draft, &e) != 0)
+		return cmd_world(&e);
+	struct buf warning = {};
+	int rc = package_put(a, draft, out, name, &warning, &e);
+	fputs(buf_cstr(&warning), stderr);
+	buf_done(&warning);
+	if (rc != 0)
 		return cmd_world(&e);
 	missing_tests_of_package(s->o.labs);
-	printf("%s\n", path);
+	printf("%s\n", path_join(a, out, name));
 	return EXIT_PASSED;
+}
+
+static bool is_debian_package(const char *path)
+{
+	static const char magic[] = "!<arch>\ndebian-binary";
+	char start[sizeof magic] = "";
+	FILE *file = fopen(path, "re");
+	bool matches = file && fread(start, sizeof magic - 1, 1, file) == 1 && strcmp(start, magic) == 0;
+	if (file)
+		fclose(file);
+	return matches;
 }
 
 static int package(struct grade_session *s)
@@ -83,11 +103,13 @@ static int package(struct grade_session *s)
 		if (!*deb || strpbrk(deb, "\t\r\n"))
 			return cmd_usage(&cmd_grade, "--package actions needs the URL of the .deb on one line");
 	}
+	bool is_file = deb && s->o.package == PACKAGE_GRADESCOPE, is_archive = is_file && path_is_archive(deb);
+	if (is_file && !is_archive && !is_debian_package(deb))
+		return cmd_usage(&cmd_grade, "%s is not a readable .deb or archive of dlab", deb);
 	char *labs = grade_labs_text(&s->o);
 	const struct scenario *scenarios[SCENARIO_TESTS_MAX + 1] = { 0 };
 	for (size_t i = 0; i < s->o.scenarios.n; i++)
 		scenarios[i] = s->o.scenarios.entry[i].scenario;
-	bool is_archive = deb && s->o.package == PACKAGE_GRADESCOPE && path_is_archive(deb);
 	struct package_program program;
 	const struct package_settings settings = { .program = &program, .labs = labs, .dlab = is_archive ? NULL : deb,
 		.scenarios = scenarios, .rubric = s->rubric,

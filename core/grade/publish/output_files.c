@@ -24,13 +24,22 @@ static json_t *hash_of(const char *path)
 	return hash;
 }
 
-static int set_aside(struct arena *a, const char *path, const char *name, json_t *warnings, struct err *e)
+const char *output_keep_edited(struct arena *a, const char *path, struct err *e)
 {
 	const char *folder = path_parent(a, path), *kept = arena_printf(a, "%s/edited-%s", folder, path_name(path));
 	for (int n = 2; file_exists(kept); n++)
 		kept = arena_printf(a, "%s/edited-%d-%s", folder, n, path_name(path));
-	if (rename(path, kept) != 0)
-		return err_errno(e, "cannot keep your version of %s", path);
+	if (rename(path, kept) == 0)
+		return kept;
+	err_errno(e, "cannot keep your version of %s", path);
+	return nullptr;
+}
+
+static int set_aside(struct arena *a, const char *path, const char *name, json_t *warnings, struct err *e)
+{
+	const char *kept = output_keep_edited(a, path, e);
+	if (!kept)
+		return -1;
 	warning_add(warnings, "someone has edited %s, which dlab writes again in every run. That version is now %s, and "
 		"changes no score. Enter corrections with --adjust FILE; see `dlab guide gradebook`", name, kept);
 	return 0;

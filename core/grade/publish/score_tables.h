@@ -40,6 +40,8 @@ const char *labs_title(struct semester *, const json_t *local, uint64_t labs, co
 [[nodiscard]]
 int output_files_release(const struct ledger *, const char *was_read, bool withdraws_tables, json_t *warnings,
 	struct err *);
+/* Renames a file to edited-NAME, or to the first free edited-N-NAME. Returns its new path; NULL and an error. */
+const char *output_keep_edited(struct arena *, const char *path, struct err *);
 /* Stores the hashes, after the files were written. */
 [[nodiscard]] int output_files_record(struct class_results *, struct err *);
 

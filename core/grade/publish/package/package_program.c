@@ -55,6 +55,8 @@ static void find_installer(struct package_program *p)
 /* The lessons and SDKs come from this dlab, so the archive must be of the same release. */
 static int unpack(struct package_program *p, const char *archive, const char *out, struct err *e)
 {
+	if (!file_exists(archive))
+		return err_set(e, "there is no file %s", archive);
 	if (folder_make(out, e) != 0 || !(p->unpacked = mkdtemp(path_join(&p->arena, out, ".archive-XXXXXX"))))
 		return err_errno(e, "cannot write in %s", out);
 	struct unpack_budget budget = { SUBMISSION_BYTES, SUBMISSION_FILES, .skip = "share" };
