@@ -142,8 +142,7 @@ class Formats(GradingTest):
         for url, line in {"https://example.org/dlab.deb\n": "https://example.org/dlab.deb",
                           "https://example.org/a #it's.deb": "'https://example.org/a #it''s.deb'"}.items():
             self.grade("--package", "actions", url)
-            self.assertIn(f"\n  PACKAGE: {line}\n  LANGUAGES: ", self.output("dlab.yml"))
-            self.assertIn("\n  SEEDS: 1\n", self.output("dlab.yml"))
+            self.assertIn(f"\n  PACKAGE: {line}\n  SEEDS: 1\n", self.output("dlab.yml"))
         versions = dict(re.findall(r"uses: actions/(\S+)@v(\d+)", self.output("dlab.yml")))
         self.assertEqual(set(versions), {"checkout", "upload-artifact"})
         self.assertGreaterEqual(min(map(int, versions.values())), 6, "older versions need Node.js 20")
