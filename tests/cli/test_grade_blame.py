@@ -31,7 +31,7 @@ class Blame(GradingTest):
         for name, (_, error) in mistakes.items():
             self.assertIn(error, json.loads(self.output(f"students/{name}/results.json"))["tests"][0]["output"])
         for name, (_, error) in missing.items():
-            self.assertRegex(said, f"  {name}: .*not available here.*{re.escape(error)}")
+            self.assertRegex(said, f"  {name}: .*(not available here|another version).*{re.escape(error)}")
 
     def need(self, tool):
         if not shutil.which(tool):

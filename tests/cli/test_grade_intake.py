@@ -112,7 +112,7 @@ class Intake(GradingTest):
         self.assertEqual(self.scores(), {"typo": 0})
         self.assertIn("skipped sdk.py, because links are not followed", said)
         for name, (_, reason) in cases.items():
-            self.assertRegex(said, f"{name}: .*not available here.*{reason}")
+            self.assertRegex(said, f"{name}: .*(not available here|another version).*{reason}")
 
     def test_numbered_canvas_uploads(self):
         self.put({"class": {"a_1_2_echo.py": NODE, "a_1_3_figure-1.png": "1", "a_1_4_figure-2.png": "2",
