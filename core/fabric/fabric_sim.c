@@ -467,7 +467,7 @@ static uint64_t sim_post(struct fabric *f, const struct parcel *parcel, struct e
 static void offer_for_reuse(struct fabric *f, int node)
 {
 	if (!f->own[node].vtime && !f->init_pending[node])
-		launcher_offer(f->cluster.launcher, &f->child[node]);
+		launcher_offer(f->cluster.launcher, &f->child[node], false);
 }
 
 static void kill_nodes(struct fabric *f, lane_set nodes)

@@ -195,12 +195,12 @@ int launcher_spawn(struct launcher *l, struct start_facts facts, const struct la
 	return child_spawn(c, node->spec, e);
 }
 
-void launcher_offer(struct launcher *l, struct child *c)
+void launcher_offer(struct launcher *l, struct child *c, bool is_inside_step)
 {
 	if (!l || !c->pid || c->reaped || c->in < 0)
 		return;
-	if (l->run.wants_checkpoints)
+	if (!l->run.wants_checkpoints)
+		runtime_pool_offer(l->hosts, c, is_inside_step);
+	else if (!is_inside_step)
 		node_pool_offer(l->checkpoints, c);
-	else
-		runtime_pool_offer(l->hosts, c);
 }

@@ -37,9 +37,10 @@ void launcher_begin_run(struct launcher *, const char *cold_reason, bool is_tria
 /* As child_spawn. The launcher adds the program, the storm, the cold reason and the refusals to the facts. */
 [[nodiscard]]
 int launcher_spawn(struct launcher *, struct start_facts, const struct launch *, struct child *, struct err *);
-/* Call this before child_kill for a node that is between two steps. If its process is kept for reuse, the child looks
- * as if it had been killed, and its stderr can still be read. */
-void launcher_offer(struct launcher *, struct child *);
+/* Call this before child_kill for a node that ends through no mistake of its own. If its process is kept for reuse, the
+ * child looks as if it had been killed, and its stderr can still be read. A process that is inside a step is not kept,
+ * but the run counts, and later nodes still get fast starts. */
+void launcher_offer(struct launcher *, struct child *, bool is_inside_step);
 
 /* A nondeterministic node may pass a repeat by luck, so a failure is dismissed only after this many passes. */
 enum { PASSES_TO_DISMISS = 20 };
@@ -54,7 +55,7 @@ struct launch_summary {
 	bool is_unconfirmed;    /* the run passed, but it repeats one that failed */
 };
 
-/* Of the run that ended last. */
+/* Of the current run so far, or else of the one that ended last. */
 struct launch_summary launcher_summary(const struct launcher *);
 /* The processor time of the kept processes, which getrusage does not count before they end. */
 int64_t launcher_cpu_ns(const struct launcher *);

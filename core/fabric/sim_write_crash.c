@@ -1,11 +1,13 @@
 /* sim_write_crash.c - the fault WRITECRASH: a node is killed inside a step, right after one of its file writes.
  *
  * Writes are counted between two system calls. A node in virtual time stops at those anyway. A node in lockstep is
- * traced only while the fault is set. Where that fails, it is killed at the end of the step that wrote. */
+ * traced only while the fault is set. Where that fails, it is killed at the end of the step that wrote.
+ * A reused runtime outlives the crash of its node if that write was the last of the step (traced_step.h). */
 #include "fabric_sim.h"
 
 #include <stdlib.h>
 
+#include "launcher.h"
 #include "traced_step.h"
 
 struct write_crash {
@@ -75,6 +77,8 @@ bool write_crash_step(struct fabric *f, int node, struct slice line)
 	struct child *c = &f->child[node];
 	if (!w)
 		return false;
+	struct launcher *launcher = f->cluster.launcher;
+	w->count.spares_process = launcher_summary(launcher).plan.method == START_HOST;
 	int due = traced_step_run(c, node_user(&f->cluster, node), line, &w->count, f->cluster.step_limit_ns);
 	if (due < 0)
 		return false; /* the usual step reports why */
@@ -82,8 +86,10 @@ bool write_crash_step(struct fabric *f, int node, struct slice line)
 		sim_read_step(f, node);
 	else if (!w->mute)
 		sim_take_lines(f, node);
-	if (c->pid && write_countdown_is_due(&w->count, true))
+	if (c->pid && write_countdown_is_due(&w->count, true)) {
+		launcher_offer(launcher, c, !w->count.spares_process);
 		crash(f, node);
+	}
 	return true;
 }
 

@@ -30,6 +30,20 @@ static bool has_said_done(struct child *c)
 	return memmem(line, n, "\"done\"", strlen("\"done\"")) && memmem(line, n, "\"dlab\"", strlen("\"dlab\""));
 }
 
+/* Runs the rest of the step and drops its output. False if it would change a file; the process must then be killed. */
+static bool finish_unseen(struct child *c, struct call_stepper *stepper, int64_t deadline)
+{
+	struct line_buf *out = &c->out_buf, *err = &c->err_buf;
+	size_t printed = out->n - out->at, logged = err->n - err->at;
+	bool done = false;
+	while (call_stepper_is_harmless(stepper) && !(done = has_said_done(c)) && clock_ns() < deadline &&
+		call_stepper_next(stepper))
+		;
+	out->n = out->at + printed;
+	err->n = err->at + logged;
+	return done;
+}
+
 int traced_step_run(struct child *c, struct user_ids user, struct slice line, struct write_countdown *w,
 	int64_t limit_ns)
 {
@@ -43,6 +57,8 @@ int traced_step_run(struct child *c, struct user_ids user, struct slice line, st
 		done = has_said_done(c);
 		due = write_countdown_is_due(w, done);
 	}
-	call_stepper_end(&stepper, due);
+	if (due && w->spares_process)
+		w->spares_process = !call_stepper_may_map_files(&stepper) && finish_unseen(c, &stepper, deadline);
+	call_stepper_end(&stepper, due && !w->spares_process);
 	return given ? due : -1;
 }

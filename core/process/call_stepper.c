@@ -2,10 +2,12 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -133,6 +135,29 @@ bool call_stepper_next(struct call_stepper *s)
 	if (rc > 0 && !take_event(s, &info) && info.si_pid == s->child)
 		return false;
 	return rc >= 0 && s->threads > 0;
+}
+
+bool call_stepper_may_map_files(const struct call_stepper *s)
+{
+	char line[256];
+	snprintf(line, sizeof line, "/proc/%d/maps", s->stopped);
+	FILE *maps = fopen(line, "re");
+	bool found = !maps;
+	while (!found && fgets(line, sizeof line, maps))
+		found = fnmatch("* rw-s * /*", line, 0) == 0;
+	if (maps)
+		fclose(maps);
+	return found;
+}
+
+bool call_stepper_is_harmless(const struct call_stepper *s)
+{
+	struct __ptrace_syscall_info call = {};
+	if (s->stopped && ptrace(PTRACE_GET_SYSCALL_INFO, s->stopped, sizeof call, &call) < 0)
+		return false;
+	uint64_t number = call.entry.nr, fd = call.entry.args[0];
+	return call.op != PTRACE_SYSCALL_INFO_ENTRY || number == SYS_futex || number == SYS_close ||
+		number == SYS_epoll_pwait || (number == SYS_write && (fd == STDOUT_FILENO || fd == STDERR_FILENO));
 }
 
 /* The youngest thread goes first, because a process is reported only after its other threads have been reaped. */

@@ -12,6 +12,17 @@ from test_fork_server import DLAB, ROOT, processes_in
 
 SEEDS = 8
 PASSES_TO_DISMISS = 20
+WRITE_CRASH_LAB = """lab: 1
+name: crashes
+part: one
+workload: echo
+test: write
+points: 100
+nodes: 1
+duration: 500ms
+rate: 30
+faults: 100ms writecrash n1 for 10ms
+"""
 
 
 class RuntimeReuse(unittest.TestCase):
@@ -23,6 +34,8 @@ class RuntimeReuse(unittest.TestCase):
             (folder / "dlab/host/Host.class").touch()
             (folder / "java").write_text(f'#!/bin/sh\nexec python3 -S "{ROOT}/tests/nodes/fake_jvm.py" "$@"\n')
             (folder / "java").chmod(0o755)
+            (folder / "labs/crashes").mkdir(parents=True)
+            (folder / "labs/crashes/lab.txt").write_text(WRITE_CRASH_LAB)
             env = {**{key: value for key, value in os.environ.items() if "JAVA" not in key}, **env}
             done = subprocess.run([DLAB, "test", *test, "-j", "1", "--json", "-",
                                    "--", "./java", flag, "-cp", ".", behaviour],
@@ -43,6 +56,17 @@ class RuntimeReuse(unittest.TestCase):
                 self.assertEqual(self.starts.count("cold"), SEEDS + (PASSES_TO_DISMISS - 1 if fails else 0))
                 self.assertEqual("unconfirmed" in self.runs[1]["starts"], fails)
                 self.assertIn(self.starts.count("host"), (1, 2))
+        self.assertIn("could not be reset", self.runs[-1]["starts"]["reason"])
+
+    def test_a_crash_at_a_write_does_not_end_the_reuse(self):
+        """Only a host that would still change a file is replaced. The first incarnation of all starts cold."""
+        test = "crashes", "--seeds", "4"
+        for style, hosts in ("writes-once", 1), ("writes-twice", 4), ("writes-to-mapping", 4):
+            with self.subTest(style):
+                cold = self.play(style, test, DLAB_REUSE="0")
+                self.assertEqual((cold[0], self.starts), (0, ["cold"] * 8))
+                self.assertEqual(self.play(style, test), cold)
+                self.assertEqual(self.starts, ["cold"] + ["host"] * hosts)
 
     def test_the_coarse_clock_restarts_in_a_host(self):
         test = "unique-ids", "-t", "clock-back", "--seeds", "2"

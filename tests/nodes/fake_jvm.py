@@ -1,12 +1,14 @@
 """A node for echo and unique-ids that is also its own host (runtime_pool.h).
-The last argument selects the host's flaw."""
+The last argument selects the host's flaw, or how the node stores its requests."""
 import json
+import mmap
 import os
 import sys
 import time
 
 IS_HOST = "dlab.host.Host" in sys.argv
 FLAW = sys.argv[-1] if IS_HOST else None
+STYLE = sys.argv[-1] if sys.argv[-1].startswith("writes-") else None
 is_reused = False
 
 
@@ -25,7 +27,41 @@ def check_clock():
             time.sleep(0.05)
 
 
+def data_file(name):
+    return os.path.join(os.environ["DLAB_DATA_DIR"], name)
+
+
+def append(name):
+    with open(data_file(name), "a") as file:
+        file.write("x")
+
+
+def map_counter():
+    with open(data_file("mapped"), "a+b") as file:
+        file.truncate(1)
+        return mmap.mmap(file.fileno(), 1)
+
+
+def log_files():
+    for name in sorted(os.listdir(data_file(""))):
+        with open(data_file(name), "rb") as file:
+            os.write(2, f"{name} has {file.read()}\n".encode())
+
+
+def store(counter):
+    """If the node crashes at the first write, nothing that follows it may show in the run."""
+    append("first")
+    os.write(2, b"after the first write\n")
+    if STYLE == "writes-twice":
+        append("second")
+    elif STYLE == "writes-to-mapping":
+        counter[0] += 1
+
+
 def serve():
+    counter = map_counter() if STYLE == "writes-to-mapping" else None
+    if STYLE:
+        log_files()
     if "DLAB_CLOCK" in os.environ:
         check_clock()
     print(os.environ["DLAB_NODE"], os.environ["DLAB_SEED"], file=sys.stderr, flush=True)
@@ -37,6 +73,8 @@ def serve():
         msg = json.loads(line)
         body = {**msg["body"], "type": msg["body"]["type"] + "_ok", "in_reply_to": msg["body"]["msg_id"]}
         body["id"] = f"{os.environ['DLAB_SEED']} {msg['src']} {body['msg_id']}"
+        if STYLE and body["type"] == "echo_ok":
+            store(counter)
         if FLAW == "answers-wrongly":
             body["echo"] = "something else"
         print(json.dumps({"src": msg["dest"], "dest": msg["src"], "body": body}))

@@ -225,6 +225,10 @@ class Host(Case):
         source = (ROOT / "solutions/unique-ids/javascript/unique-ids.js").read_text()
         self.check_traces(source + 'import fs from "fs";', "unique-ids", "storm", 12 if SOAK else 2)
 
+    def test_crashes_at_a_write_too(self):
+        source = (ROOT / "solutions/lamport/javascript/lamport.js").read_text()
+        self.check_traces(source + 'import fs from "fs";', "lamport", "count-restart", 1)
+
     def test_a_fallback_says_why(self):
         (self.work / "echo/echo.js").write_text(IMPORT + 'import "node:net";' + NODE % "")
         said = self.dlab("test", "echo", "-t", "one", "--seeds", "4", "-j", "1", "-v")

@@ -124,8 +124,8 @@ static bool read_loss(struct runtime_pool *pool, const struct host *h)
 	int n = 0;
 	while (n < got && text[n] >= ' ' && text[n] <= '~')
 		n++;
-	snprintf(pool->last_loss, sizeof pool->last_loss, "the node's runtime cannot be reused%s%.*s", n ? ": " : "", n,
-		(const char *)text);
+	snprintf(pool->last_loss, sizeof pool->last_loss, "the node's runtime cannot be reused: %s%.*s",
+		n ? "" : "its process ended or could not be reset", n, (const char *)text);
 	pool->program_ended = n == 0 || strstr(pool->last_loss, PROGRAM_ENDED);
 	return n > 0;
 }
@@ -273,13 +273,14 @@ static bool end_incarnation(struct child *c)
 		memcmp(answer, RUNTIME_READY, sizeof answer - 1) == 0;
 }
 
-void runtime_pool_offer(struct runtime_pool *pool, struct child *c)
+/* A killed host that has given a reason was exiting anyway, and stays lost. */
+void runtime_pool_offer(struct runtime_pool *pool, struct child *c, bool is_inside_step)
 {
 	for (size_t i = 0; pool && i < pool->n; i++) {
 		struct host *h = &pool->host[i];
 		if (h->os.pid != c->pid || h->os.waiting)
 			continue;
-		if (end_incarnation(c) && !pooled_park(&h->os, pool->guard, c))
+		if (is_inside_step ? !read_loss(pool, h) : end_incarnation(c) && !pooled_park(&h->os, pool->guard, c))
 			forget(pool, h); /* it is killed, but not lost */
 		return;
 	}

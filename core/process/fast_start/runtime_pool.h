@@ -13,6 +13,7 @@
  * A host that may behave differently from a cold start exits, at any time and with any status. So does one whose
  * program ends. A run in which a host was lost has no valid result, and must be repeated with cold starts.
  * Before it exits, a host may append a line with the reason to the file that DLAB_HOST_LOG names.
+ * A host that a fault kills inside a step is not lost, because a cold process would have been killed at the same point.
  *
  * The host resets itself, so an untrusted node can keep its memory in it. Its host therefore serves no other node, and
  * has that node's sandbox or user. start_plan.c says which runs may have one. */
@@ -48,7 +49,7 @@ const char *runtime_pool_spawn(struct runtime_pool *, struct host_owner, struct 
 /* Ends the waiting host that belongs to this node alone, before another process takes its sandbox or user. */
 void runtime_pool_vacate(struct runtime_pool *, int node);
 /* As launcher_offer. */
-void runtime_pool_offer(struct runtime_pool *, struct child *);
+void runtime_pool_offer(struct runtime_pool *, struct child *, bool is_inside_step);
 /* All nodes of the run have ended. False if a host was lost. After a few such runs, the pool refuses all starts. */
 bool runtime_pool_end_run(struct runtime_pool *);
 /* Why the last lost host exited. Borrowed. */
