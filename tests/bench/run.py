@@ -4,7 +4,8 @@
 Speeds are ratios: a bare loop and the real thing are measured in turns, in short slices, in the same process or one after
 the other, and medians are compared, so that a slow machine, or one with other work to do, changes both. BENCH_FULL=1 runs
 all of 1,000 seeds instead of some of them; BENCH_TINY=1 only shows that each part runs. A file part_NAME.py
-adds the part NAME with its function run(report, folder). The exit status is 0 unless something broke: a goal that is missed is a figure.
+adds the part NAME with its function run(report, folder); with BY_NAME = True, that part runs only when it is named.
+The exit status is 0 unless something broke: a goal that is missed is a figure.
 """
 import importlib
 import json
@@ -405,21 +406,31 @@ def containers(report, folder):
     report.line("messages a second between two pods", f"{pods:,.0f}, {pods / plain:.2f} of bare UDP ({plain:,.0f})")
 
 
+def all_parts():
+    """Each part's function by its name, and the names of those that run if none is named."""
+    parts = {part.__name__: part for part in (steps, own_time, store, linear, start, boxes, grading, idle, consensus, swim, shares,
+                                              seeds, mapreduce, dashboard, containers)}
+    usual = list(parts)
+    for path in sorted((ROOT / "tests/bench").glob("part_*.py")):
+        name, module = path.stem.removeprefix("part_"), importlib.import_module(path.stem)
+        parts[name] = module.run
+        if not getattr(module, "BY_NAME", False):
+            usual.append(name)
+    return parts, usual
+
+
 def main():
     report = Report()
     print(f"load of this machine: {os.getloadavg()[0]:.1f} on {os.cpu_count()} processors")
-    parts = {part.__name__: part for part in (steps, own_time, store, linear, start, boxes, grading, idle, consensus, swim, shares,
-                                              seeds, mapreduce, dashboard, containers)}
-    for path in sorted((ROOT / "tests/bench").glob("part_*.py")):
-        parts[path.stem.removeprefix("part_")] = importlib.import_module(path.stem).run
+    parts, usual = all_parts()
     if set(sys.argv[1:]) - parts.keys():
         sys.exit(f"bench: the parts are {', '.join(parts)}")
-    for name in sys.argv[1:] or parts:
+    for name in sys.argv[1:] or usual:
         with tempfile.TemporaryDirectory(prefix="dlab-bench-") as folder:
             parts[name](report, pathlib.Path(folder))
     print(f"{report.met} goals met, {report.missed} missed")
     if TINY:  # as a test: a part that fails has raised an exception
-        print(f"BENCH_TINY is set, so these figures mean nothing.\n{len(sys.argv[1:] or parts)} passed, 0 failed")
+        print(f"BENCH_TINY is set, so these figures mean nothing.\n{len(sys.argv[1:] or usual)} passed, 0 failed")
 
 
 if __name__ == "__main__":
