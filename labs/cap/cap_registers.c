@@ -4,6 +4,7 @@
 
 #include "carried.h"
 #include "copies.h"
+#include "eventual_reply.h"
 #include "field.h"
 #include "live_check.h"
 #include "moment.h"
@@ -226,8 +227,8 @@ static lane_set reached_by(struct play *p, const struct access *write)
 	return nodes;
 }
 
-[[noreturn]] static void fail_stale(struct play *p, const struct access *old, const struct access *missed,
-	const struct access *read)
+[[noreturn]] static void fail_stale(struct play *p, const char *rule, const struct access *old,
+	const struct access *missed, const struct access *read)
 {
 	lane_set writers = possible_copies(p, missed->op), readers = possible_copies(p, read->op);
 	uint64_t blind = writers & readers ? sent_without_query(p, old, missed) : 0;
@@ -252,7 +253,7 @@ static lane_set reached_by(struct play *p, const struct access *write)
 		hint = hint_diagnosis(p, arrival, 0, play_text(p, "the newer value had reached %s. Which timestamps did the "
 			"read compare? Does a read choose its value only after a majority has replied?",
 			play_node_name(p, read->op->node)));
-	FAIL_OPS(p, OPS(missed->op, read->op), .rule = "linearizability: no stale reads", .kind = FINDING_SAFETY,
+	FAIL_OPS(p, OPS(missed->op, read->op), .rule = rule, .kind = FINDING_SAFETY,
 		.source = "Gilbert and Lynch (2002), Theorem 1",
 		.expected = "cp_read returns the latest completed write, or an error",
 		.seen = play_text(p, "%s, although %s had replaced %s", say_read(p, read), say_write(p, missed),
@@ -263,14 +264,14 @@ static lane_set reached_by(struct play *p, const struct access *write)
 }
 
 /* The commonest violation gets its own words. */
-static void need_fresh_reads(struct play *p, const struct accesses *all)
+static void need_fresh_reads(struct play *p, const struct accesses *all, const char *rule)
 {
 	for (const struct access *read = all->reads; read < all->reads + all->reads_n; read++) {
 		if (live_is_judged(p, read->op))
 			continue;
 		const struct access *old, *missed = missed_write(all, read, hides_always, &old);
 		if (missed)
-			fail_stale(p, old, missed, read);
+			fail_stale(p, rule, old, missed, read);
 	}
 }
 
@@ -287,25 +288,33 @@ static const struct access *write_behind(struct play *p, const struct op *op)
 }
 
 /* Unlike `precedes`, an error reply also ends a write: its node has stopped working on it. */
-static bool overlaps_at_node(const struct op *a, const struct op *b)
+static bool overlaps_at_node(struct play *p, const struct op *a, const struct op *b, bool with_late_replies)
 {
-	return a->node == b->node && a->call_seq < b->call_seq && (!a->return_seq || b->call_seq < a->return_seq);
+	const struct event *late = with_late_replies ? trace_reply(play_trace(p), trace_at(play_trace(p), a->call_seq)) :
+		nullptr;
+	uint64_t end = late ? late->seq : a->return_seq;
+	return a->node == b->node && a->call_seq < b->call_seq && (!end || b->call_seq < end);
 }
 
-static const char *diagnose_cp(struct play *p, const struct op *const *ops, size_t n)
+static const char *hint_for_overlap(struct play *p, const struct op *const *ops, size_t n, bool with_late_replies)
 {
 	if (has_one_copy(p))
 		return ONE_COPY_HINT;
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < n; k++) {
 			const struct access *a = write_behind(p, ops[i]), *b = write_behind(p, ops[k]);
-			if (a && b && overlaps_at_node(a->op, b->op))
+			if (a && b && overlaps_at_node(p, a->op, b->op, with_late_replies))
 				return play_text(p, "one node was writing both %lld and %lld at the same time: %s, and %s. Can two "
 					"concurrent writes at one node get the same timestamp? If not, can a read return a value before a "
 					"majority has it?", (long long)a->value, (long long)b->value, hint_cite(p, a->op->call_seq),
 					hint_cite(p, b->op->call_seq));
 		}
 	return NULL;
+}
+
+static const char *diagnose_cp(struct play *p, const struct op *const *ops, size_t n)
+{
+	return hint_for_overlap(p, ops, n, true);
 }
 
 /* The only write that can explain the read; NULL if there are several, or none. */
@@ -341,9 +350,10 @@ static const struct access *first_read_of(const struct accesses *all, const stru
 	return read;
 }
 
-/* A value that was written once is read, replaced and read again, and its write had not succeeded at the first read. */
-static void need_single_effect(struct play *p, const struct accesses *all)
+/* A value that was written once is read, replaced and read again, and its first read began before it succeeded. */
+static void need_single_effect(struct play *p, struct accesses *all)
 {
+	static const char rule[] = "linearizability: an overwritten value does not return";
 	for (const struct access *read = all->reads; read < all->reads + all->reads_n; read++) {
 		if (live_is_judged(p, read->op))
 			continue;
@@ -352,19 +362,25 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 			continue;
 		const struct access *write = between(all->writes, all->writes_n, first, read);
 		const struct access *other = write ? write : between(all->reads, all->reads_n, first, read);
-		if (other && !diagnose_cp(p, (const struct op *[]){ source->op, other->op }, 2))
-			FAIL_OPS(p, OPS(first->op, other->op, read->op),
-				.rule = "linearizability: an overwritten value does not return", .kind = FINDING_SAFETY,
-				.expected = play_text(p, "%s takes effect at one instant", say_write(p, source)),
-				.seen = play_text(p, "%s; then %s; then %s", say_read(p, first),
-					write ? play_text(p, "%s completed", say_write(p, write)) : say_read(p, other), say_read(p, read)),
-				.hint = has_one_copy(p) ? ONE_COPY_HINT :
-					"that write had not completed at the first read. Can a read return a value before a majority "
-					"has it? Can two writes get the same timestamp"
-					IF_RETRY(", or can a retry store one write again with a new one") "?",
-				.lesson_rule = write ? RULE_LINEARIZABILITY : RULE_NO_READS_BACK, .subject = subject_of(p, source),
-				.claims = { claim_result(p, first->op, "value"), write ? claim_access(p, write) :
-					claim_result(p, other->op, "value"), claim_wrong_result(p, read->op, "value") });
+		if (!other || hint_for_overlap(p, (const struct op *[]){ source->op, other->op }, 2, false))
+			continue;
+		/* The run has failed. Acknowledgements that came after their clients gave up may reveal a plain stale read. */
+		for (size_t i = 0; i < all->writes_n; i++)
+			all->writes[i].op = op_with_late_reply(p, all->writes[i].op);
+		need_fresh_reads(p, all, rule);
+		FAIL_OPS(p, OPS(first->op, other->op, read->op), .rule = rule, .kind = FINDING_SAFETY,
+			.expected = play_text(p, "%s takes effect at one instant", say_write(p, source)),
+			.seen = play_text(p, "%s; then %s; then %s", say_read(p, first),
+				write ? play_text(p, "%s completed", say_write(p, write)) : say_read(p, other), say_read(p, read)),
+			.hint = has_one_copy(p) ? ONE_COPY_HINT :
+				"can a read return a value before a majority has it? Can two writes get the same timestamp"
+				IF_RETRY(", or can a retry store one write again with a new one") "?",
+			.lesson_rule = write ? RULE_LINEARIZABILITY : RULE_NO_READS_BACK, .subject = subject_of(p, source),
+			.claims = { source->op->return_seq < read->op->return_seq ? claim_access(p, source) :
+					(struct finding_claim)CLAIM(source->op->call_seq, "was asked to write it"),
+				claim_result(p, first->op, "value"),
+				write ? claim_access(p, write) : claim_result(p, other->op, "value"),
+				claim_wrong_result(p, read->op, "value") });
 	}
 }
 
@@ -374,7 +390,7 @@ static void need_common_rules(struct play *p, const struct lin_op *, size_t)
 	struct accesses *all = arena_alloc(play_arena(p), sizeof *all);
 	*all = collect(p, CAP_CP);
 	play_set_data(p, all);
-	need_fresh_reads(p, all);
+	need_fresh_reads(p, all, "linearizability: no stale reads");
 	need_single_effect(p, all);
 }
 

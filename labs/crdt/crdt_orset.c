@@ -245,6 +245,15 @@ static void need_all_removed(struct play *p, const struct updates *u, const stru
 
 /* --- all reads --- */
 
+/* One of the adds that the read may have seen, counted from the latest. */
+static struct finding_claim claim_add(struct play *p, const struct updates *u, const struct op *read, size_t skip)
+{
+	for (size_t i = u->adds.n; i-- > 0;)
+		if (crdt_possibly_saw(p, read, u->adds.op[i]) && skip-- == 0)
+			return (struct finding_claim)CLAIM(u->adds.op[i]->call_seq, "got an add of it");
+	return (struct finding_claim){};
+}
+
 /* `updates` and `present` have one entry for each element. Entry 0 has no updates, and stands for any unknown one. */
 static void check_read(struct play *p, const struct updates *updates, bool *present, const struct op *read)
 {
@@ -265,7 +274,8 @@ static void check_read(struct play *p, const struct updates *updates, bool *pres
 				.expected = play_text(p, "%lld once", (long long)element), .seen = crdt_say_value(p, read),
 				.hint = "an element can have several tags. Does a read list it once for each of them?",
 				.lesson_rule = RULE_SET_CONTENTS, .subject = SUBJECT("element", say_number(p, element), 0),
-				.claims = { CLAIM_WRONG(read->return_seq, "listed it twice") });
+				.claims = { claim_add(p, &updates[known], read, 0), claim_add(p, &updates[known], read, 1),
+					CLAIM_WRONG(read->return_seq, "listed it twice") });
 		present[known] = true;
 	}
 	for (int64_t known = 1; known <= count; known++)

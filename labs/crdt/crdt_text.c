@@ -246,7 +246,8 @@ static void check_content(struct text *t, struct view *v, bool *present)
 				.seen = say_answer(t->play, v->op), .hint = "is the merge idempotent? Does it recognize a known ID?",
 				.lesson_rule = RULE_TEXT_CONTENTS,
 				.subject = SUBJECT("word", say_word(t->play, word), t->insert[word]->call_seq),
-				.claims = { CLAIM_WRONG(v->op->return_seq, "has it twice") });
+				.claims = { CLAIM(t->insert[word]->call_seq, "got its insert"),
+					CLAIM_WRONG(v->op->return_seq, "has it twice") });
 		need_not_deleted(t, v, word);
 		if (!v->fate[word])
 			need_way(t->play, t->insert[word]->call_seq, v->op->return_seq, "an inserted word");

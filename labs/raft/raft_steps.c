@@ -733,9 +733,31 @@ static const char *unsent_hint(struct play *p, lane_set late)
 			"Is it waiting for a reply?");
 }
 
+/* The node is behind a snapshot of its own term that it has acknowledged, or still receives; NULL: it is not. */
+static const char *uninstalled_hint(struct play *p, int node)
+{
+	const struct applied_node *n = raft_applied(p, node);
+	const struct event *got = last_message(p, node, n->seq, EVENT_RECV, "install_snapshot");
+	if (!got)
+		return nullptr;
+	const struct event *reply = last_message(p, node, got->seq, EVENT_SEND, "install_snapshot_ok");
+	struct slice body = trace_body(play_trace(p), got);
+	long long index = field_int_or(body, "last_included_index", 0);
+	if (index <= n->index || field_int_or(body, "term", 0) < raft_node(p, node)->term ||
+		(!reply && got->t_ns < play_now(p) - NS_PER_S))
+		return nullptr;
+	return hint_diagnosis(p, got->seq, reply ? reply->seq : 0, play_text(p, "%s %s a snapshot up to entry %lld, but has "
+		"applied only %lld. Does its install_snapshot handler install every snapshot that is ahead of what it has "
+		"applied, and report that?", play_node_name(p, node), reply ? "acknowledged" : "received", index,
+		(long long)n->index));
+}
+
 /* One of them has applied nothing since the leader's snapshot; else as above. */
 static const char *unapplied_hint(struct play *p, lane_set late)
 {
+	const char *uninstalled = uninstalled_hint(p, lane_first(late));
+	if (uninstalled)
+		return uninstalled;
 	const char *unsent = unsent_hint(p, late);
 	const struct applied_node *n = raft_applied(p, lane_first(late));
 	const struct trace *t = play_trace(p);
@@ -752,6 +774,16 @@ static bool needs_snapshot(struct play *p, int node, int64_t index)
 	int64_t kept = config ? field_int_or(slice_of(config), "snapshot_entries", 0) : 0;
 	const struct applied_node *n = raft_applied(p, node);
 	return kept > 0 && (index - n->index > kept || (n->snapshot && n->snapshot == n->index));
+}
+
+/* In the last second, the leader has also tried another prev_log_index with this follower. */
+static bool has_tried_other_index(struct play *p, const struct event *request)
+{
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries")
+		if (e->t_ns > request->t_ns - NS_PER_S && e->src == request->src && e->dst == request->dst &&
+			!fields_same(e->text, request->text, "prev_log_index"))
+			return true;
+	return false;
 }
 
 /* The node's last reply to the leader, and what it shows: the commit index was not sent, or not used, or the node was
@@ -778,6 +810,10 @@ static void explain_last_exchange(struct play *p, int node, int64_t index, struc
 		question = play_text(p, "%s still rejects append_entries with prev_log_index %lld, although it has applied "
 			"that far. Do both nodes know the term of that entry%s, and does the reply let %s move on?", name, prev,
 			raft_world(p)->raft.folds ? " when it is in a snapshot" : "", leader);
+	else if (!success && has_tried_other_index(p, request))
+		question = play_text(p, "%s still rejects append_entries with prev_log_index %lld, and %s has tried other "
+			"indexes too. Does it go back far enough to find a match, and what raises next_index before that?", name,
+			prev, leader);
 	else if (!success)
 		question = play_text(p, "%s still rejects append_entries with prev_log_index %lld. Does %s lower next_index "
 			"after every rejection, also that of a heartbeat%s?", name, prev, leader,

@@ -578,6 +578,15 @@ void need_prompt_cancel(struct play *p, struct trip *t)
 		FAIL_AS(p, &slow, .at = { refused, cancelled }, .n = { t->id });
 }
 
+/* The first booked trip whose compensation reached the service; or nullptr. */
+static const struct trip *booked_and_undone(const struct trips *all, int service)
+{
+	for (size_t i = 0; i < all->count; i++)
+		if (all->at[i]->outcome == TRIP_BOOKED && all->at[i]->legs[service].undo)
+			return all->at[i];
+	return nullptr;
+}
+
 static void check_stock(struct play *p, int service)
 {
 	const struct trips *all = trips_of(p);
@@ -589,18 +598,30 @@ static void check_stock(struct play *p, int service)
 	if (stock_equals(got, want))
 		return;
 	need_trip_rules(p);
-	FAIL_OPS(p, OPS(op), .rule = "Conservation: a service has sold exactly the units of the booked trips",
+	struct finding f = { .rule = "Conservation: a service has sold exactly the units of the booked trips",
 		.expected = play_text(p, "%s at the %s service", say_stock(p, want), service_names[service]),
 		.kind = FINDING_SAFETY, .seen = say_answer(p, op),
 		.hint = got.free == want.free && got.held > 0 ?
 			"units of booked trips are still held. Does confirm move them to sold?"
 			IF_RESTART(" Is that saved before confirm_ok?") :
 			got.free > want.free ?
-			"too many units are free. Was a step compensated twice, or a booked trip compensated?"
+			"too many units are free, and no booked trip was compensated here. Was a step compensated twice?"
 			IF_RESTART(" Is each sale saved?") :
 			"too few units are free. Was a duplicate request executed, or a trip forgotten after it had begun?",
-		.lesson_rule = RULE_ATOMICITY, .subject = SUBJECT("node", play_node_name(p, op->node), 0),
-		.claims = { CLAIM_WRONG(op->return_seq, say_counters(p, got)) });
+		.lesson_rule = RULE_ATOMICITY, .subject = SUBJECT("request", op->f, op->call_seq),
+		.claims = { CLAIM_WRONG(op->return_seq, say_counters(p, got)) } };
+	const struct trip *t = got.free > want.free ? booked_and_undone(all, service) : nullptr;
+	if (t) {
+		uint64_t undo = t->legs[service].undo;
+		f.hint = hint_diagnosis(p, undo, t->finished->return_seq, play_text(p, "trip %lld is booked, although n1 sent "
+			"its refund to %s. Which event made n1 change direction? Can a late or repeated reply do that"
+			IF_CRASH(", or a restart") "?", (long long)t->id, node_of(p, service)));
+		f.subject = (struct finding_subject)SUBJECT("trip", name_of(p, t), t->requested->call_seq);
+		f.claims[0].is_wrong = false;
+		finding_add_claim(&f, (struct finding_claim)CLAIM(undo, "sent its refund"));
+		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(t->finished->return_seq, "reported it as booked"));
+	}
+	play_fail_ops(p, OPS(op), f);
 }
 
 void need_balanced_books(struct play *p, int64_t limit_ms)

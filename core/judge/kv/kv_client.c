@@ -424,7 +424,8 @@ static void tell_node(struct play *p, struct buf *b, const struct kv_op *o, int 
 	if (answered && last->status != OP_OK)
 		buf_printf(b, "%s returned error %d%s", play_node_name(p, node), last->code, times(p, n));
 	else
-		buf_printf(b, "%s %s%s", play_node_name(p, node), answered ? "answered" : "did not answer", times(p, n));
+		buf_printf(b, "%s %s%s", play_node_name(p, node), answered ? "answered" : "did not answer in time",
+			times(p, n));
 }
 
 const char *kv_story(struct play *p, const struct kv_op *o)

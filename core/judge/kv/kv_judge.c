@@ -105,7 +105,7 @@ static const char *told(const struct account *a, const struct kv_op *o)
 	double asked = ns_to_seconds(kv_call_ns(o));
 	if (o->status != OP_OK)
 		return play_text(a->p, "%s (sent at %.3f s, %s)", kv_name(a->p, o), asked,
-			o->status == OP_FAILED ? "rejected with a definite error" : "never answered");
+			o->status == OP_FAILED ? "rejected with a definite error" : "outcome unknown to its client");
 	int code = o->no_key ? ERROR_NO_KEY : ERROR_PRECONDITION;
 	const char *how = is_refused_cas(o) ? play_text(a->p, "rejected with error %d", code) :
 		o->f == LIN_READ ? "answered" : "acknowledged";

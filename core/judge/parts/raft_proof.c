@@ -526,6 +526,31 @@ static void claim_earlier_votes(const struct raft_proof *proof, struct play *p, 
 		f->claims[n++] = earlier[i];
 }
 
+struct logged_members {
+	lane_set members;
+	int64_t index;
+	uint64_t sent; /* the append_entries that shows them */
+};
+
+/* The latest configuration in a new leader's log, as far as messages show it. By Log Matching, it has every entry up to
+ * its last index that the leader of its last entry's term has sent. */
+static struct logged_members logged_members_of(struct play *p, const struct raft_leader *l)
+{
+	struct slice report = trace_at(play_trace(p), l->seq)->text, entry;
+	struct logged_members found = {};
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries") {
+		struct slice entries = field_value(e->text, "entries");
+		int64_t index = report_number(e->text, "prev_log_index");
+		if (report_number(e->text, "term") != report_number(report, "last_term") || !entries.n ||
+			*entries.s != '[')
+			continue;
+		for (size_t pos = 0; index++ < report_number(report, "last_index") && json_item_next(entries, &pos, &entry);)
+			if (index > found.index && members_in(p, entry))
+				found = (struct logged_members){ members_in(p, entry), index, e->seq };
+	}
+	return found;
+}
+
 void raft_proof_elected(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
 	enum raft_reports reports)
 {
@@ -544,14 +569,26 @@ void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, con
 	bool changed = c->set[0] != proof->config.set[0];
 	if (is_majority(c, voters))
 		return;
+	lane_set members = c->set[0];
+	const char *which = "", *first = say_nodes(p, members);
+	struct logged_members logged = logged_members_of(p, l);
+	if (has_config(c, logged.members) && logged.members != members) {
+		members = logged.members;
+		which = play_text(p, ". In its log, the members are %s instead of %s", say_nodes(p, members), first);
+	} else if (c->n > 1) {
+		which = play_text(p, ". That is no majority of %s, with or without the changes that clients asked for", first);
+	} else if (members != lanes_all_nodes(play_lanes(p))) {
+		which = play_text(p, ". The members are %s", first);
+	}
 	struct facts f = { .at = { l->seq }, .property = changed ? "majorities" : "election safety",
-		.text = { play_text(p, "%s%s", votes_text(p, proof, l), c->set[0] == lanes_all_nodes(play_lanes(p)) ? "" :
-			play_text(p, ". The members are %s", say_nodes(p, c->set[0]))),
-			voters == reported ? "" : "at most " },
-		.n = { l->term, lane_set_count(voters & c->set[0]), lane_set_count(c->set[0]) },
+		.text = { play_text(p, "%s%s", votes_text(p, proof, l), which), voters == reported ? "" : "at most " },
+		.n = { l->term, lane_set_count(voters & members), lane_set_count(members) },
 		.hint = changed ? "the membership has changed. Where did {a} take its members from? Does {a} use the latest "
 			"configuration, even " IF_RESTART("after a restart and ") "from a snapshot?"
 			: raft_unelected_hint(p, l) };
+	if ((c->set[0] & ~members & lane_bit(l->node)) && 2 * (f.n[1] + 1) > f.n[2])
+		f.hint = hint_diagnosis(p, logged.sent, l->seq, "{a} has appended its own removal. Does it count its own vote, "
+			"although it is not a member of that configuration?");
 	if (!changed)
 		claim_earlier_votes(proof, p, l, c, voters, &f);
 	claim_votes(proof, p, l, &f);

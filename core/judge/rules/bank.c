@@ -61,7 +61,7 @@ static void bank_show(struct buf *b, const struct lin_op *op)
 {
 	if (op->f == TRANSFER)
 		buf_printf(b, "a transfer of %lld from account %lld to %lld (%s)", (long long)op->value, (long long)op->from,
-			(long long)op->key, lin_is_maybe(op) ? "no reply yet" : op->result ? "committed" : "rejected");
+			(long long)op->key, lin_is_maybe(op) ? "outcome unknown" : op->result ? "committed" : "rejected");
 	else if (op->list_n == 1)
 		buf_printf(b, "a read of account %lld that returned ", (long long)op->key);
 	else

@@ -110,9 +110,10 @@ static const char *sum_text(struct play *p, const struct sums *s)
 	if (s->open_n == 0)
 		return acked;
 	if (s->open_n == 1)
-		return play_text(p, "%s. One pending add of %lld may also be included", acked, (long long)s->open);
-	return play_text(p, "%s. Any of %s still pending (%lld in total) may also be included", acked,
-		count_text(p, s->open_n), (long long)s->open);
+		return play_text(p, "%s. One add of %lld, whose client had no result yet, may also be included", acked,
+			(long long)s->open);
+	return play_text(p, "%s. Any of the %zu adds whose clients had no result yet (%lld in total) may also be included",
+		acked, s->open_n, (long long)s->open);
 }
 
 static const char *read_text(struct play *p, const struct op *read)

@@ -7,7 +7,9 @@
 #include "judge/lab/live_check.h"
 #include "judge/lab/query.h"
 #include "judge/play/diagnosis/op_claims.h"
+#include "judge/play/diagnosis/stale_read.h"
 #include "judge/play/kit.h"
+#include "judge/play/situation.h"
 #include "trace/field.h"
 
 const struct call counter_calls[] = {
@@ -133,8 +135,16 @@ static bool fits_increments(struct play *p, const struct op *read, struct counte
 }
 
 /* `left_out` is "all" or "some" if the value fits without those decrements, or else NULL. */
-static const char *hint_for(struct play *p, const struct counter_sums *s, int64_t value, const char *left_out)
+static const char *hint_for(struct play *p, const struct counter_sums *s, const struct op *read, const char *left_out)
 {
+	int64_t value = value_of(p, read);
+	const char *lost = value < s->most || has_decrements(p) ? hint_for_lost_update(p, read->return_seq) : nullptr;
+	if (lost)
+		return lost;
+	lane_set nodes = lanes_all_nodes(play_lanes(p));
+	if (value < s->most && !message_since(p, 0, EVENT_SEND, nullptr, nodes, nodes))
+		return "no node has sent a message to another. Is every add stored before it is acknowledged, where each "
+			"node's read finds it? Can one write replace another, or a failed cas go without a retry?";
 	if (left_out)
 		return play_text(p, "the value is too high, as if %s decrements were left out. Can a merge discard a "
 			"decrement? A maximum works only on counts that never fall", left_out);
@@ -156,11 +166,11 @@ static void need_sum(struct play *p, const struct op *read, struct counter_delta
 		left_out = fits_increments(p, read, scratch) ? "all" : "some";
 	const char *why = !read->final ? "the adds that this node has acknowledged, and any that could have reached it" :
 		s.least == s.most ? "the sum of all acknowledged adds" :
-		"all acknowledged adds, and any of the unacknowledged ones";
+		"all adds that were acknowledged in time, and any of the others";
 	FAIL_OPS(p, OPS(read), .rule = read->final ? "eventual consistency: every node converges to the sum of the adds" :
 			"counter semantics: a read counts each known add once",
 		.kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY,
-		.expected = play_text(p, "%s: %s", say_sums(p, &s), why), .hint = hint_for(p, &s, value, left_out),
+		.expected = play_text(p, "%s: %s", say_sums(p, &s), why), .hint = hint_for(p, &s, read, left_out),
 		.seen = play_text(p, "%s%s%s", say_read(p, read), read->final ? ", after the quiet phase" : "",
 			value > s.least && value < s.most ? ", which no combination of these adds produces" : ""),
 		.property = read->final ? "counter convergence" : "counter semantics",

@@ -3,6 +3,7 @@
 
 #include "judge/lab/claims.h"
 #include "judge/lab/no_verdict.h"
+#include "judge/play/diagnosis/stale_read.h"
 #include "trace/canon.h"
 #include "trace/field.h"
 
@@ -62,12 +63,13 @@ static struct set_read take_read(struct arena *a, const struct op *op, const str
 [[noreturn]] static void fail_lost(struct play *p, const struct set_report *r, const struct set_value *v,
 	const struct op *add, const struct op *read)
 {
+	const char *lost = hint_for_lost_update(p, read->return_seq);
 	FAIL_OPS(p, OPS(add, read), .rule = "eventual consistency: no element is lost", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "the last %s returns every element that was acknowledged or read before it", read->f),
 		.seen = play_text(p, "%zu of %zu elements are lost. For example, %lld was sent to %s at %s, and %s did not "
 			"have it at %s", r->lost, r->n, (long long)v->value, play_node_name(p, add->node),
 			say_time(p, add->call_ns), play_node_name(p, read->node), say_time(p, read->return_ns)),
-		.hint = "how does an element reach the other nodes?",
+		.hint = lost ? lost : "how does an element reach the other nodes?",
 		.property = "eventual consistency",
 		.subject = SUBJECT("element", play_text(p, "%lld", (long long)v->value), add->call_seq),
 		.claims = { CLAIM(add->call_seq, "was given it"), CLAIM_LACKS(read->return_seq, "lacks it") });

@@ -149,7 +149,7 @@ static void draw_txn(struct picture *d, const char *margin, size_t number, size_
 		if (involves_key(d->anomaly, m->key) && (t->status == TXN_OK || m->f != TXN_READ))
 			draw_micro(d, m);
 	if (t->status != TXN_OK)
-		buf_str(&d->text, op->answer.n ? play_text(d->play, " (error %d)", op->code) : " (no reply)");
+		buf_str(&d->text, op->answer.n ? play_text(d->play, " (error %d)", op->code) : " (no reply in time)");
 	if (d->ops_n == EVIDENCE_TXNS)
 		return;
 	d->claims[d->ops_n] = (struct finding_claim)CLAIM(op->answer.n ? op->return_seq : op->call_seq,

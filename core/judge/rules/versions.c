@@ -514,7 +514,8 @@ static void need_known(struct story *s, const struct op *read, const struct show
 				.seen = play_text(p, "%s twice", say_read_with(s, read, write->value)),
 				.hint = "a write can arrive over two paths. How does your merge recognize identical versions?",
 				.property = "integrity", .subject = subject_in_request(p, write, s->v->value),
-				.claims = { CLAIM_WRONG(read->return_seq, "returned it twice") });
+				.claims = { CLAIM(write->call_seq, "was given it"),
+					CLAIM_WRONG(read->return_seq, "returned it twice") });
 		if (!was_known(p, write->call_seq, read->return_seq, PAST_POSSIBLE))
 			need_way(p, write->call_seq, read->return_seq, play_text(p, "the value %lld", (long long)shown->value[i]));
 	}

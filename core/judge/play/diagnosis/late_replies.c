@@ -42,12 +42,33 @@ static const struct op *accused_request(struct play *p, const struct finding *f)
 	return NULL;
 }
 
+static bool is_claimed(const struct finding *f, uint64_t seq)
+{
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
+		if (f->claims[i].seq == seq)
+			return true;
+	return false;
+}
+
+/* A request that is claimed without its reply would look unfinished at the failure. */
+static void claim_earlier_replies(struct play *p, struct finding *f)
+{
+	for (const struct finding_claim *c = f->claims; c < f->claims + FINDING_CLAIMS_MAX; c++) {
+		const struct event *reply = c->says && !c->is_wrong ? late_reply_to(p, op_called_at(p, c->seq)) : nullptr;
+		if (reply && (!f->t_ns || reply->t_ns < f->t_ns) && !is_claimed(f, reply->seq))
+			finding_add_claim(f, (struct finding_claim)CLAIM(reply->seq,
+				play_text(p, "replied %s late", play_quote(p, trace_type_name(p->trace, reply->type)))));
+	}
+}
+
 void late_reply_add_to(struct play *p, struct finding *f)
 {
 	const struct op *op = finding_kind_of(f) == FINDING_SAFETY || !f->seen ? NULL : accused_request(p, f);
 	const struct event *reply = late_reply_to(p, op);
-	if (!reply)
+	if (!reply) {
+		claim_earlier_replies(p, f);
 		return;
+	}
 	int64_t late_ns = reply->t_ns - op->call_ns - op->timeout_ms * NS_PER_MS;
 	f->seen = play_text(p, "%s; the reply came at %s, %s", f->seen, say_time(p, reply->t_ns), late_ns >= NS_PER_MS ?
 		play_text(p, "%s after the client's deadline", say_time(p, late_ns)) : "when the client had given up");

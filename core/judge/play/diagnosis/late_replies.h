@@ -12,7 +12,8 @@ bool warning_is_about_second_reply(const struct warning *);
 
 /* The first reply to an operation that ended without one; or NULL. */
 const struct event *late_reply_to(const struct play *, const struct op *);
-/* If the finding is about a request without a reply, and that reply came late, this makes the finding say so. */
+/* If the finding is about a request without a reply, and that reply came late, this makes the finding say so.
+ * Otherwise it adds the late replies to its other claimed requests, as far as they preceded the failure. */
 void late_reply_add_to(struct play *, struct finding *);
 
 #endif

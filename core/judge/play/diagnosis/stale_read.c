@@ -1,8 +1,11 @@
-/* stale_read.c - a wrong reply that was computed from an old value, which seq-kv is allowed to return. */
+/* stale_read.c - a wrong reply or write that was computed from an old value of a key-value service. */
 #include "slips.h"
 
+#include "judge/lab/query.h"
 #include "judge/play/kit.h"
 #include "trace/field.h"
+#include "hint_conditions.h"
+#include "stale_read.h"
 
 enum { READS_MAX = 64, KEY_DOES_NOT_EXIST = 20 };
 
@@ -32,6 +35,11 @@ static const struct event *last_change(const struct trace *t, const struct event
 	return NULL;
 }
 
+static struct slice value_written(const struct trace *t, const struct event *write)
+{
+	return field_value(write->text, has_type(t, write, "cas") ? "to" : "value");
+}
+
 /* NULL unless the service's reply to this read lacks the value that was written last. */
 static const char *describe(struct slip_search *s, const struct event *read, const struct event *arrival)
 {
@@ -39,7 +47,7 @@ static const char *describe(struct slip_search *s, const struct event *read, con
 	const struct event *reply = trace_message(p->trace, arrival->msg), *write = last_change(p->trace, read, reply);
 	if (!write)
 		return NULL;
-	struct slice newest = field_value(write->text, has_type(p->trace, write, "cas") ? "to" : "value");
+	struct slice newest = value_written(p->trace, write);
 	struct slice got = field_value(reply->text, "value");
 	bool is_missing = field_int_or(reply->text, "code", 0) == KEY_DOES_NOT_EXIST;
 	if (!newest.s || (!is_missing && (!got.s || json_same(got, newest))))
@@ -50,6 +58,30 @@ static const char *describe(struct slip_search *s, const struct event *read, con
 		"is only sequentially consistent",
 		play_node_name(p, arrival->dst), play_quote(p, field_value(read->text, "key")),
 		is_missing ? "none" : play_quote(p, got), play_node_name(p, write->src), play_quote(p, newest));
+}
+
+const char *hint_for_lost_update(struct play *p, uint64_t until)
+{
+	const struct trace *t = p->trace;
+	FOR_EVENTS(done, p, 0, EVENT_SEND, "write_ok") {
+		const struct event *write = trace_request(t, done);
+		if (done->seq > until || lane_is_node(&p->lanes, done->src) || !write || !write->cause)
+			continue;
+		const struct event *input = trace_at(t, write->cause), *read = trace_request(t, input);
+		if (!read || read->dst != write->dst || !has_type(t, read, "read") ||
+			!fields_same(read->text, write->text, "key"))
+			continue;
+		const struct event *lost = last_change(t, write, done);
+		struct slice got = field_value(trace_body(t, input), "value");
+		if (!lost || (got.s && json_same(got, value_written(t, lost))))
+			continue;
+		return hint_diagnosis(p, lost->seq, write->seq, play_text(p, "lost update: %s read %s from key %s, and its "
+			"write then replaced the %s that %s had stored. Does it update the key with cas, and read again if that "
+			"fails?", play_node_name(p, write->src), got.s ? play_quote(p, got) : "nothing",
+			play_quote(p, field_value(write->text, "key")), play_quote(p, value_written(t, lost)),
+			play_node_name(p, lost->src)));
+	}
+	return nullptr;
 }
 
 static bool was_read_again(const struct event *read, const struct event *const *later, size_t n)
