@@ -147,6 +147,9 @@ static const struct test tests[] = {
 				"c; heal; promote b; read b; write b 2; start a; a = b)" },
 		{ "lost-fence", "a failover's first messages are lost, and its node restarts",
 			.script = "b = 1 of all-a; lose-fence b; write b 1; restart b; read b; a = b" },
+		{ "own-log", "in its majority, only the new leader has the last writes",
+			.script = "b = 1 of all-a; alone all-ab; write a 3; kill a; for 100; heal; promote b; read b; start a; "
+				"a = b; write a 1" },
 		{ "backlog", "a follower that missed 270 writes takes over", .script = "far-behind a",
 			.needs = EXACT_TIME }) },
 	{ .id = "failover-fence", .title = "the old leader is still running", .points = 10, IN(failover, "sync", 3),
@@ -173,7 +176,9 @@ static const struct test tests[] = {
 		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
 			.script = "promote b; write b 1; read b; for 500; pause-idle b" },
 		{ "waiting", "a leader is replaced while a client waits for its write",
-			.script = "promote b; write b 1; for 500; depose b" }) },
+			.script = "promote b; write b 1; for 500; depose b" },
+		{ "dirty-read", "a write arrives during a read, and is lost in a failover",
+			.script = "promote b; write b 3; for 500; write-during-read b 1" }) },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
 		.needs = MAY_MISS, .play = repl_play_script, .phases = PHASES(
 		{ "path", "no node can send beyond its successor", .script = "shortcuts; 3 x (write n1 3; read n4)" },

@@ -8,6 +8,7 @@
 #include "parts/torn_save.h"
 #include "phase.h"
 #include "scene.h"
+#include "situation.h"
 #include "stored_data.h"
 
 /* Writes without a reply may take effect at any time. They all use key 0, so that they hide no loss on other keys. */
@@ -178,6 +179,59 @@ static void depose_during_write(struct play *p, lane_set leader, int64_t key)
 	play_heal(p);
 }
 
+static bool followers_have_sent(struct play *p, void *arg)
+{
+	const struct op *read = arg;
+	return message_since(p, read->call_seq, EVENT_SEND, nullptr, scene_all(p) & ~lane_bit(read->node),
+		lane_bit(read->node));
+}
+
+/* need_order would find this too, but cannot tell which of the two reads is at fault. */
+static void need_no_dirty_read(struct play *p, const struct op *write, const struct op *read, const struct op *failover,
+	const struct op *later)
+{
+	int64_t value = repl_value_in(p, write->request);
+	if (repl_value_in(p, read->answer) == value && repl_value_in(p, later->answer) != value)
+		FAIL_OPS(p, OPS(write, read, failover, later), .kind = FINDING_SAFETY,
+			.rule = "linearizability: a read returns only committed writes",
+			.expected = play_text(p, "no read returns %lld while only %s has that write", (long long)value,
+				play_node_name(p, write->node)),
+			.seen = play_text(p, "%s; after a failover, %s", repl_say_read(p, read), repl_say_read(p, later)),
+			.hint = "does a read return the value at its own position in the log, or at the log's end?",
+			.lesson_rule = RULE_SYNC_LINEARIZABILITY, .subject = subject_in_request(p, write, "key"),
+			.claims = { CLAIM(write->call_seq, "got the write"), claim_wrong_result(p, read, "value"),
+				CLAIM(failover->return_seq, "became the leader"), claim_result(p, later, "value") });
+}
+
+/* The acknowledgements of a read are held until the leader has a write that no other node gets. Only the failover shows
+ * whether the read may return that write: a leader that stays in office commits its whole log eventually. */
+static void write_during_read(struct play *p, lane_set leader, int64_t key)
+{
+	enum { HOLD_MS = 60000, SEND_MS = 1000, DELIVERY_MS = 30 };
+	lane_set followers = scene_all(p) & ~leader, successor = play_some(p, followers, 1);
+	struct fault hold = { .kind = FAULT_LATE, .from = followers, .to = leader, .mean_ns = HOLD_MS * NS_PER_MS };
+	play_fault(p, hold);
+	struct op *read = repl_send_request(p, lane_first(leader), READ, key);
+	play_until(p, followers_have_sent, read, SEND_MS);
+	play_for(p, DELIVERY_MS);
+	play_cut_one_way(p, leader, followers);
+	const struct op *write = play_send_body(p, -1, read->node, slice_of(repl_request_body(p, WRITE, key, SLICE_NONE)),
+		ATTEMPT_MS);
+	play_for(p, DELIVERY_MS);
+	hold.mean_ns = 0;
+	play_fault(p, hold);
+	play_for(p, ATTEMPT_MS);
+	bool has_answered = play_sometimes(p, read->status == OP_OK,
+		"a leader answers a read while a later write is uncommitted");
+	const struct op *failover = send_failover(p, successor);
+	demand_failover(p, failover);
+	const struct op *later = repl_demand_access(p, failover->node, READ, key);
+	if (has_answered && write->status != OP_OK && !play_is_partial(p))
+		need_no_dirty_read(p, write, read, failover, later);
+	play_heal(p);
+	play_wait(p, read);
+}
+
 /* Long before `tear`, so that two saves of one file can be separated there. */
 static void watch_saves(struct play *p, lane_set nodes, int64_t)
 {
@@ -283,7 +337,7 @@ static const struct scene_word words[] = {
 	{ .name = "long-outage", .act = repl_miss_one_write }, { .name = "lose-acks", .act = lose_acknowledgements },
 	{ .name = "watch-saves", .act = watch_saves }, { .name = "lose-fence", .act = promote_after_loss },
 	{ .name = "fence-late", .act = fence_after_rejection }, { .name = "pause-idle", .act = pause_idle_leader },
-	{ .name = "depose", .act = depose_during_write }, { 0 },
+	{ .name = "depose", .act = depose_during_write }, { .name = "write-during-read", .act = write_during_read }, { 0 },
 };
 
 void repl_play_script(struct play *p)
