@@ -504,6 +504,20 @@ static void play_late_buy(struct play *p)
 		(struct fault){ .from = lane_bit(ORCHESTRATOR), .to = lane_bit(1 + HOTEL), .type = "buy" });
 }
 
+/* n1 may give up a step after any time, so this lasts as long as the longest outage. One buy has taken effect by then,
+ * and the other takes effect afterwards. The granted one is a first step, so the order of refunds does not matter. */
+static void outlast_deadlines(struct play *p)
+{
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(ORCHESTRATOR), .to = lane_bit(1 + HOTEL),
+		.mean_ns = LONG_OUTAGE_MS * NS_PER_MS, .type = "buy" });
+	book(p, SAGA, NO_SERVICE);
+	await_replies(p, 1);
+	play_cut_one_way(p, lane_bit(1 + FLIGHT), lane_bit(ORCHESTRATOR));
+	book(p, SAGA, NO_SERVICE);
+	play_for(p, LONG_OUTAGE_MS);
+	need_balanced_books(p, FINISH_MS + 2 * LONG_OUTAGE_MS);
+}
+
 static void play_late_grant(struct play *p)
 {
 	deliver_after_timeout(p, TCC,
@@ -560,7 +574,9 @@ static const struct test tests[] = {
 	{ .id = "outbox-outage", .title = "a service is down for a minute", .points = 4, SCRIPT(outbox), .phases = PHASES(
 		{ "busy", "a request is lost while new trips keep coming", .play = lose_request_under_load },
 		{ "outage", "n2 is down for a minute, and owes a sale and a refund", .play = play_outage },
-		{ "late-buy", "a buy arrives 10 s late", .play = play_late_buy, .needs = EXACT_TIME }) },
+		{ "late-buy", "a buy arrives 10 s late", .play = play_late_buy, .needs = EXACT_TIME },
+		{ "no-reply", "for over a minute, a grant is lost and a buy is delayed", .play = outlast_deadlines,
+			.needs = EXACT_TIME }) },
 	{ .id = "outbox-crash", .title = "n1 crashes at each step of a saga", .points = 12,
 		SCRIPT(outbox), .phases = PHASES(
 		{ "first-save", "n1 crashes at each file write of its first trip", .play = crash_in_first_booking,
