@@ -378,8 +378,16 @@ static const struct test tests[] = {
 				"caught-up; c = leader; d = 1 of all-abc; star a bd; start b; wins a; split abd; commit; caught-up; "
 				"passed-on b; heal; caught-up)" }) },
 	{ .id = "snap-restart", .title = "all nodes restart from snapshots", .points = 3, .nodes = 3, PART(snap),
-		.config = FOLD(10),
-		.script = "2 x (3 x (commit 15); applied; kill all; start all; commit; caught-up; from-snapshot all)" },
+		.config = FOLD(10), .phases = PHASES(
+		{ "all", "all nodes crash and restart, twice",
+			.script = "2 x (3 x (commit 15); applied; kill all; start all; commit; caught-up; from-snapshot all)" },
+		{ "vote-install", "a voter installs a snapshot, restarts, and is asked again", .needs = EXACT_TIME,
+			.script = "a = leader; b = 1 of all-a; kill b; 2 x (commit 15); applied",
+			.play = raft_vote_before_snapshot },
+		{ "vote-compact", "a voter compacts its log, restarts, and is asked again", .needs = EXACT_TIME,
+			.script = "commit; caught-up; a = leader; b = 1 of all-a; kill all-ab; hold b; propose a; for 15; mute a; "
+				"15 x (propose a); for 15; star a b; release b; hold b; heartbeats a 110; kill b; heal; start all-ab; "
+				"heartbeats a 200", .play = raft_vote_before_snapshot, .n = 1 }) },
 	{ .id = "snap-restart-follower", .title = "compaction with restarts and races", .points = 3, .nodes = 3, PART(snap),
 		.needs = NEEDS_BITE, .config = FOLD(3), .phases = PHASES(
 		{ "restart", "a follower restarts from its snapshot",

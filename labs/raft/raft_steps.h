@@ -116,6 +116,7 @@ void raft_crash_rejections(struct play *, lane_set, int64_t times);
 void raft_crash_votes(struct play *);
 void raft_restart_in_new_term(struct play *, lane_set, int64_t limit_ms);
 void raft_vote_in_known_term(struct play *);
+void raft_vote_before_snapshot(struct play *);
 void raft_pivot(struct play *, lane_set, int64_t rounds);
 void raft_old_messages(struct play *, lane_set, int64_t commands);
 void raft_member_storm(struct play *, lane_set, int64_t ms);

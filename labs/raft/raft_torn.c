@@ -255,6 +255,16 @@ void raft_vote_in_known_term(struct play *p)
 	raft_meet_three_candidates(&raft_world(p)->raft, p, raft_need_leader(p), propose_unanswered);
 }
 
+/* The voter is the one node that is down. The phase's number is 1 if its log has entries that it has not applied. */
+void raft_vote_before_snapshot(struct play *p)
+{
+	lane_set voter = scene_all(p) & ~scene_here(p);
+	int leader = raft_need_leader(p), rival = lane_first(scene_all(p) & ~voter & ~lane_bit(leader));
+	play_sometimes(p, raft_meet_rival_after_snapshot(&raft_world(p)->raft, p, leader, rival, lane_first(voter)),
+		play_text(p, "a voter %s saves a snapshot, restarts, and is asked again in that term",
+			play_phase_number(p) ? "with unapplied entries" : "that lags"));
+}
+
 /* --- a crash of the only node that two majorities share --- */
 
 static void commit_one(struct play *p)

@@ -9,7 +9,7 @@ static bool is_candidate(struct play *, void *node)
 	return ((const struct raft_node *)node)->role == RAFT_CANDIDATE;
 }
 
-struct raft_candidacy raft_stand_unheard(struct raft *r, struct play *p, int node, lane_set helpers, int voter)
+static struct raft_candidacy stand(struct raft *r, struct play *p, int node, lane_set helpers, int voter)
 {
 	enum { ALONE_MS = 700, HELPED_MS = 5000, STEP_MS = 2 };
 	struct raft_node *n = &r->node[node];
@@ -26,6 +26,12 @@ struct raft_candidacy raft_stand_unheard(struct raft *r, struct play *p, int nod
 		c.term = n->term;
 		c.requests = past_messages(p, handler, lane_bit(node), lane_bit(voter));
 	}
+	return c;
+}
+
+struct raft_candidacy raft_stand_unheard(struct raft *r, struct play *p, int node, lane_set helpers, int voter)
+{
+	const struct raft_candidacy c = stand(r, p, node, helpers, voter);
 	play_kill(p, node);
 	return c;
 }
@@ -75,4 +81,47 @@ void raft_meet_three_candidates(struct raft *r, struct play *p, int leader, void
 	play_kill(p, voter);
 	deliver_to(p, voter, candidates, &second.requests);
 	play_calm(p);
+}
+
+static bool is_leader(struct play *, void *node)
+{
+	return ((const struct raft_node *)node)->role == RAFT_LEADER;
+}
+
+struct follower_of { const struct applied_node *follower, *leader; };
+
+static bool has_reached_snapshot(struct play *, void *arg)
+{
+	const struct follower_of *f = arg;
+	return f->follower->index >= f->leader->snapshot;
+}
+
+/* The voter crashes before it gets an entry of the winner's term, which would make the rival's log outdated. The
+ * winner's first messages are lost, because they may carry a no-op entry along with the commit index. */
+bool raft_meet_rival_after_snapshot(struct raft *r, struct play *p, int winner, int rival, int voter)
+{
+	enum { VOTE_MS = 50, LOSS_MS = 5, SNAPSHOT_MS = 1000 };
+	scene_kill(p, lane_bit(winner));
+	scene_alone(p, scene_all(p));
+	const struct raft_candidacy second = raft_stand_unheard(r, p, rival, lane_bit(voter), voter);
+	scene_kill(p, lane_bit(voter));
+	play_start(p, winner);
+	const struct raft_candidacy first = stand(r, p, winner, lane_bit(voter), voter);
+
+	scene_star(p, voter, lane_bit(winner));
+	play_start(p, voter);
+	struct follower_of f = { &r->log.node[voter], &r->log.node[winner] };
+	bool was_behind = !has_reached_snapshot(p, &f);
+	redeliver_all(p, &first.requests);
+	play_until(p, is_leader, &r->node[winner], VOTE_MS);
+	scene_alone(p, scene_all(p));
+	play_for(p, LOSS_MS);
+	scene_star(p, voter, lane_bit(winner));
+	bool has_snapshot = play_until(p, has_reached_snapshot, &f, pace_election_ms(p, SNAPSHOT_MS));
+	play_for(p, 0); /* the rest of that handler */
+	bool has_voted = r->node[voter].vote == winner && r->node[voter].term == second.term;
+	scene_kill(p, lane_bit(winner) | lane_bit(voter));
+	deliver_to(p, voter, lane_bit(rival), &second.requests);
+	play_calm(p);
+	return was_behind && has_snapshot && has_voted;
 }

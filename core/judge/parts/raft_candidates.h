@@ -18,5 +18,9 @@ struct raft_candidacy raft_stand_unheard(struct raft *, struct play *, int node,
 /* A voter refuses one candidate, votes for a second, and must refuse a third. It restarts between them. Needs five
  * nodes with equal logs. `propose` sends a command that may go unanswered. */
 void raft_meet_three_candidates(struct raft *, struct play *, int leader, void (*propose)(struct play *, int node));
+/* A voter elects `winner`, saves a snapshot, restarts, and must refuse `rival`. These are all the nodes. The voter must
+ * be down and have applied less than the winner's snapshot covers, and the other two must have equal logs. False if the
+ * run went another way: with pre-vote, a voter whose log is complete may win the election itself. */
+bool raft_meet_rival_after_snapshot(struct raft *, struct play *, int winner, int rival, int voter);
 
 #endif

@@ -221,6 +221,9 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 			.text = { play_node_name(p, n->vote), play_node_name(p, vote), restart ? after_kill : "" },
 			.hint = restart && n->torn_seq > n->vote_seq ? "{a} crashed between two file writes while starting a new "
 				"term. Save the term and the vote together, in one write" :
+				restart && r->folds && last_event(p, EVENT_APPLY, e->src, LANE_NONE, restart) > n->vote_seq ?
+					"does {a} keep the vote when it saves a snapshot? Does it save its vote before replying, and load "
+					"it in init?" :
 				restart ? "does {a} save its vote before replying, and load it in init?" :
 				vote != e->src ? NULL : hint_diagnosis(p, n->vote_seq, e->seq,
 					"{a} became a candidate in a term in which it had "
