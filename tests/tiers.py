@@ -20,7 +20,8 @@ QUICK_SCRIPTS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "st
                  "test_live_paths.py", "test_tiers.py")
 RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py",
                    "builds.sh", "lesson_walk.sh", "test_demo_pace.py", "test_file_systems.py", "test_mit.py",
-                   "test_suggested_commands.py", "test_finished_labs.py", "test_bench_target.py")
+                   "test_suggested_commands.py", "test_finished_labs.py", "test_bench_target.py",
+                   "test_lesson_screen.py")
 SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
 # Where all labs share a mechanism, these stand for the others.
@@ -30,6 +31,7 @@ FORMS_LABS = ("broadcast", "raft-kv", "two-phase-commit")  # lists, reports of l
 DEBUG_LABS = ("hotstuff", "two-phase-commit")  # forged messages, and crashes after a file write
 WALK_LABS = ("broadcast", "raft")  # a short walk, and one with steps
 BENCH_LABS = ("crdt", "raft-kv")  # local answers, and a quorum
+LIVE_RULES_LABS = ("broadcast", "raft-kv", "two-phase-commit")  # sets, linearizability, and reports of nodes
 RELEASE_LABS = ("two-phase-commit", "kademlia")
 
 
@@ -112,7 +114,7 @@ def lab_script(path, *arguments, labs, **settings):
 def split_lab_checks(labs, which):
     """Every commit runs these on the main path, and a release runs them on the electives."""
     yield lab_script("labs/check-labs.py", "--correct", name=f"labs/check-labs.py --correct, {which}", labs=labs)
-    for path in "labs/live_rules.py", "labs/live_pictures.py", "labs/old_data.py":
+    for path in "labs/live_pictures.py", "labs/old_data.py":
         yield lab_script(path, name=f"{path}, {which}", labs=labs)
 
 
@@ -135,7 +137,7 @@ def commit_lab_checks():
     yield from split_lab_checks(main_path(), "main path")
     yield lab_script("labs/walks.py", labs=WALK_LABS)
     yield lab_script("labs/bench.py", labs=BENCH_LABS)
-    yield lab_script("labs/experiments.py", labs=labs_with_experiments())
+    yield lab_script("labs/live_rules.py", labs=LIVE_RULES_LABS)
     yield lab_script("forms/run.py", labs=FORMS_LABS)
     yield script("labs/disguises.py", "--ci")
     yield script("labs/timeouts.py")
@@ -166,7 +168,6 @@ def commit():
     yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor",
                  name="debug/test_java.py, jdb")
     yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py", "use_it.py"))
-    yield script("labs/check-tutorial.py")
     yield script("hostile/boxes.py")
     yield make("run-lint", minutes=60)
     yield make("strict", minutes=60)
@@ -189,6 +190,9 @@ def release():
     """`make release-check`: all wrong nodes, and a sample of everything else that .ci/run leaves out."""
     yield lab_script("labs/check-labs.py", "--release", labs=lab_ids(), minutes=120)
     yield from split_lab_checks(electives(), "electives")
+    yield lab_script("labs/experiments.py", labs=labs_with_experiments())
+    yield script("labs/check-tutorial.py")
+    yield other_labs("labs/live_rules.py", lab_ids(), LIVE_RULES_LABS)
     yield other_labs("labs/walks.py", main_path(), WALK_LABS)
     yield other_labs("labs/bench.py", lab_ids(), BENCH_LABS)
     yield other_labs("forms/run.py", lab_ids(), (*FORMS_LABS, "sockets"))
