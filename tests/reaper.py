@@ -51,7 +51,7 @@ def pass_signals_to(command):
 def main():
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     command = os.posix_spawnp(sys.argv[1], sys.argv[1:], os.environ,
-                              setsigdef=(signal.SIGINT, signal.SIGPIPE, signal.SIGXFSZ))
+                              setsigdef=(signal.SIGHUP, signal.SIGINT, signal.SIGPIPE, signal.SIGXFSZ))
     pass_signals_to(command)
     status = wait_for(command)
     signal.alarm(0)
