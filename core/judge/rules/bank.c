@@ -59,9 +59,10 @@ static bool bank_pure(const struct lin_op *op)
 
 static void bank_show(struct buf *b, const struct lin_op *op)
 {
+	const char *outcome = op->result ? "committed" : "rejected";
 	if (op->f == TRANSFER)
 		buf_printf(b, "a transfer of %lld from account %lld to %lld (%s)", (long long)op->value, (long long)op->from,
-			(long long)op->key, lin_is_maybe(op) ? "outcome unknown" : op->result ? "committed" : "rejected");
+			(long long)op->key, lin_is_maybe(op) ? "outcome unknown" : outcome);
 	else if (op->list_n == 1)
 		buf_printf(b, "a read of account %lld that returned ", (long long)op->key);
 	else
