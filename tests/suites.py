@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the suites of a tier (tiers.py) in one pool, and adds up what they count.
+"""Runs the suites of some tiers (tiers.py) in one pool, and adds up what they count.
 
 A suite is a command whose output ends with a line `N passed, N failed` (`, N skipped` may follow), or a cmocka program.
 A failing suite prints the end of its output, without its passes. A passing one prints what it skipped and its `time`
@@ -25,7 +25,7 @@ from tiers import ALONE, COMPUTES, DOCKER, ROOT, TESTS, TIERS, WAITS, choose
 # How many suites of a lane run at once. One more than the cores, because most suites also wait a little. The suites
 # that use Docker each start and stop the engine, and count its containers.
 LANES = {COMPUTES: len(os.sched_getaffinity(0)) + 1, WAITS: 2, DOCKER: 1}
-TARGETS = {"quick": "test", "commit": "test-all", "release": "release-check", "sweep": "sweep"}
+TARGETS = {"quick": "test", "commit": "test-all", "slow": "test-slow", "release": "release-check", "sweep": "sweep"}
 SLOWEST = 10
 LONG_FORM_FACTOR = 6  # of a suite's time limit, with DLAB_SOAK=1
 PRINTING = threading.Lock()
@@ -139,12 +139,14 @@ def report(results):
 
 def read_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("tier", nargs="?", choices=TIERS, help="default: quick and commit")
+    parser.add_argument("tiers", nargs="*", metavar="TIER", help=f"of {', '.join(TIERS)}; default: quick and commit")
     parser.add_argument("--only", nargs="*", default=[], metavar="NAME", help="labs, or parts of the names of suites")
     parser.add_argument("--list", action="store_true", help="print the suites, with their recorded times")
     parser.add_argument("--record", action="store_true", help="write the times of those that pass to times.tsv")
     options = parser.parse_args()
-    tiers = [options.tier] if options.tier else ["quick", "commit"]
+    tiers = options.tiers or ["quick", "commit"]
+    if unknown := set(tiers) - TIERS.keys():
+        parser.error(f"no tier is called {min(unknown)}")
     try:
         return options, choose([suite for tier in tiers for suite in TIERS[tier]()], options.only)
     except LookupError as name:

@@ -68,7 +68,7 @@ $(BUILD)/tests/cli/dlab: $(BUILD)/tests/cli/lab_tally.o $(BUILD)/tests/cli/labs_
 $(UNIT_TESTS) $(REPLAYS) $(TEST_TOOLS) $(BUILD)/tests/cli/dlab: $(BUILD)/tests/unit/costly_asserts.o
 
 # --- suites ---
-.PHONY: test test-all release-check sweep unit golden check-labs mutants
+.PHONY: test test-all test-slow release-check sweep unit golden check-labs mutants
 # RECORD=1 writes each suite's time to times.tsv.
 SUITES = BUILD=$(BUILD) python3 tests/suites.py $(if $(RECORD),--record)
 
@@ -76,13 +76,17 @@ test: deps-test ## install what is missing, build, and run the tests (ONLY="NAME
 	+@$(SUBMAKE) $(if $(filter-out $(basename $(notdir $(LABS))),$(or $(ONLY),all)),programs,all)
 	@$(SUITES) quick --only $(ONLY)
 
-test-all: needs-node deps-all deps-docker ## run what .ci/run adds: every lab and command, the linters and sanitizers (ONLY="NAME...")
+test-all: needs-node deps-all deps-docker ## run what .ci/run adds: every lab, most commands, the linters and sanitizers (ONLY="NAME...")
 	+@$(SUBMAKE) programs
 	+@$(SUITES) commit --only $(ONLY)
 
+test-slow: needs-node deps-all deps-docker ## run the slow suites, for which .ci/run has no time (ONLY="NAME...")
+	+@$(SUBMAKE) programs
+	+@$(SUITES) slow --only $(ONLY)
+
 release-check: needs-node deps-all deps-docker deps-netem deps-arm64 ## run what a release needs besides .ci/run (ONLY="NAME...")
 	+@$(SUBMAKE) programs
-	+@$(SUITES) release --only $(ONLY)
+	+@$(SUITES) slow release --only $(ONLY)
 
 SWEEP_DEPS = deps-all deps-docker deps-netem deps-arm64 deps-servers deps-libraries
 sweep: $(if $(ONLY),$(SWEEP_DEPS)) ## run long sweeps by name (ONLY="raft valgrind": these labs and suites), or list them

@@ -18,10 +18,24 @@ COMPUTES, WAITS, DOCKER, ALONE = "computes", "waits", "docker", "alone"
 # The scripts in tests/cli, and the unit tests, that do not belong to their usual tier.
 QUICK_SCRIPTS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "steps.sh", "test_grade_scenarios.py",
                  "test_live_paths.py", "test_tiers.py")
+# Those that take more than about seven seconds of CPU time, apart from the main guards of grades and stored work.
+SLOW_SCRIPTS = ("demo.sh", "polling.sh", "test_actions.py", "test_bench.py", "test_by_hand.py", "test_byzantine.py",
+                "test_case_studies.py", "test_closed_steps.py", "test_code_findings.py", "test_current_build.py",
+                "test_decisive_steps.py", "test_demo_nodes.py", "test_diagnosis.py", "test_edit_live.py",
+                "test_evidence.py", "test_explanations.py", "test_export_check.py", "test_fork_snapshots.py",
+                "test_grade_absences.py", "test_grade_autograders.py", "test_grade_entries.py", "test_grade_imports.py",
+                "test_grade_intake.py", "test_grade_names.py", "test_grade_owners.py", "test_grade_platforms.py",
+                "test_grade_versions.py", "test_gradebook_runs.py", "test_hash_order.py", "test_interview.py",
+                "test_live_rules.py", "test_machine_trouble.py", "test_maelstrom.py", "test_needs.py",
+                "test_node_names.py", "test_phases.py", "test_platform_dates.py", "test_platform_facts.py",
+                "test_portfolio.py", "test_practice.py", "test_prints.py", "test_quiz.py", "test_real_bugs.py",
+                "test_short_verdict.py", "test_situations.py", "test_target_faults.py", "test_twin_puzzles.py",
+                "test_unknown_facts.py")
 RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py",
                    "builds.sh", "lesson_walk.sh", "test_demo_pace.py", "test_file_systems.py", "test_mit.py",
                    "test_suggested_commands.py", "test_finished_labs.py", "test_bench_target.py",
                    "test_lesson_screen.py")
+SLOW_ELSEWHERE = ("sdk/test_fast_starts.py", "sdk/test_slips.py", "page/test_site.py", "page/test_activities.py")
 SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
 # Where all labs share a mechanism, these stand for the others.
@@ -112,7 +126,7 @@ def lab_script(path, *arguments, labs, **settings):
 
 
 def split_lab_checks(labs, which):
-    """Every commit runs these on the main path, and a release runs them on the electives."""
+    """`make test-slow` runs these on the main path, and a release runs them on the electives."""
     yield lab_script("labs/check-labs.py", "--correct", name=f"labs/check-labs.py --correct, {which}", labs=labs)
     for path in "labs/live_pictures.py", "labs/old_data.py":
         yield lab_script(path, name=f"{path}, {which}", labs=labs)
@@ -129,47 +143,59 @@ def quick():
 
 
 def commit_lab_checks():
-    labs = lab_ids()
-    yield lab_script("labs/check-labs.py", "--c-reference", labs=electives())
-    yield lab_script("labs/check-labs.py", "--cheapest", labs=labs)
-    for path in "labs/live.py", "labs/live_blame.py", "labs/served.py", "labs/slow_load.py":
-        yield lab_script(path, labs=labs)
-    yield from split_lab_checks(main_path(), "main path")
-    yield lab_script("labs/walks.py", labs=WALK_LABS)
-    yield lab_script("labs/bench.py", labs=BENCH_LABS)
-    yield lab_script("labs/live_rules.py", labs=LIVE_RULES_LABS)
-    yield lab_script("forms/run.py", labs=FORMS_LABS)
+    yield lab_script("labs/check-labs.py", "--c-reference", labs=lab_ids())
+    yield lab_script("labs/check-labs.py", "--cheapest", labs=main_path())
+    for path in "labs/live.py", "labs/served.py", "labs/slow_load.py":
+        yield lab_script(path, labs=main_path())
     yield script("labs/disguises.py", "--ci")
     yield script("labs/timeouts.py")
-    yield lab_script("labs/debug_replays.py", labs=DEBUG_LABS)
     yield script("forms/test_forbidden.py")
     yield lab_script("labs/real_time.py", "--brief", "-f", "proc", labs=REAL_TIME_LABS, lane=WAITS)
     yield lab_script("labs/real_time.py", "--brief", "-f", "docker", labs=("broadcast",), lane=DOCKER)
-    yield lab_script("labs/grading_ways.py", "--brief", labs=GRADED_LABS, lane=DOCKER)
 
 
 def commit():
     """`make test-all`, which .ci/run calls after `make test`."""
     yield from commit_lab_checks()
-    elsewhere = [f"cli/{name}" for name in (*QUICK_SCRIPTS, *RELEASE_SCRIPTS, "test_docker_engines.py")]
-    yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
+    elsewhere = [f"cli/{name}" for name in (*QUICK_SCRIPTS, *SLOW_SCRIPTS, *RELEASE_SCRIPTS, "test_docker_engines.py")]
+    for folder in ("cli", "sdk", "determinism", "page", "otlp", "lint"):
+        yield from (script(path) for path in scripts_in(folder) if path not in (*elsewhere, *SLOW_ELSEWHERE))
     yield script("cli/test_docker_engines.py", lane=DOCKER)
     yield script("docker/compose.py", lane=DOCKER)
     for suite in unit_tests(SANITIZED_BUILD):
         yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",))
-    for folder in ("sdk", "determinism", "page", "otlp", "lint"):
-        yield from map(script, scripts_in(folder))
     yield script("sdk/run.py", "--more")
     yield script("sdk/languages.py")
     yield script("arm64/first_steps.py")
     yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
                  "Python.test_a_launcher", "OtherRuns.test_a_forwarded_request_keeps_its_src",
                  "OtherRuns.test_a_crash_after_a_write", name="debug/run.py, pdb")
-    yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor",
-                 name="debug/test_java.py, jdb")
     yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py", "use_it.py"))
     yield script("hostile/boxes.py")
     yield make("run-lint", minutes=60)
+
+
+def slow_lab_checks():
+    yield from split_lab_checks(main_path(), "main path")
+    yield lab_script("labs/check-labs.py", "--cheapest", name="labs/check-labs.py --cheapest, all labs", labs=lab_ids())
+    for path in "labs/live.py", "labs/served.py", "labs/slow_load.py":
+        yield lab_script(path, name=f"{path}, electives", labs=electives())
+    yield lab_script("labs/live_blame.py", labs=lab_ids())
+    yield lab_script("labs/walks.py", labs=WALK_LABS)
+    yield lab_script("labs/bench.py", labs=BENCH_LABS)
+    yield lab_script("labs/live_rules.py", labs=LIVE_RULES_LABS)
+    yield lab_script("forms/run.py", labs=FORMS_LABS)
+    yield lab_script("labs/debug_replays.py", labs=DEBUG_LABS)
+    yield lab_script("labs/grading_ways.py", "--brief", labs=GRADED_LABS, lane=DOCKER)
+
+
+def slow():
+    """`make test-slow`: ordinary suites for which .ci/run has no time."""
+    yield from slow_lab_checks()
+    yield from (script(f"cli/{name}") for name in SLOW_SCRIPTS)
+    yield from map(script, SLOW_ELSEWHERE)
+    yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor",
+                 name="debug/test_java.py, jdb")
     yield make("strict", minutes=60)
 
 
@@ -187,7 +213,7 @@ def other_labs(path, labs, done):
 
 
 def release():
-    """`make release-check`: all wrong nodes, and a sample of everything else that .ci/run leaves out."""
+    """`make release-check` runs these with the slow ones: all wrong nodes, and a sample of everything else."""
     yield lab_script("labs/check-labs.py", "--release", labs=lab_ids(), minutes=120)
     yield from split_lab_checks(electives(), "electives")
     yield lab_script("labs/experiments.py", labs=labs_with_experiments())
@@ -256,7 +282,7 @@ def sweeps():
     yield make("lint", env=LONG, minutes=120)._replace(name="path analysis")
 
 
-TIERS = {"quick": quick, "commit": commit, "release": release, "sweep": sweeps}
+TIERS = {"quick": quick, "commit": commit, "slow": slow, "release": release, "sweep": sweeps}
 
 
 def choose(suites, names):

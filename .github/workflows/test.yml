@@ -1,5 +1,5 @@
-# Runs .ci/run (tests/README.md), and a short check on arm64, on each pull request and on what reaches main. The release
-# workflow calls it with `release`, which adds `make release-check`.
+# Runs .ci/run and `make test-slow` (tests/README.md), and a short check on arm64, on each pull request and on what
+# reaches main. The release workflow calls it with `release`, which runs `make release-check` in place of the second.
 name: test
 on:
   pull_request:
@@ -18,9 +18,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: ${{ fromJSON(inputs.release && '[".ci/run", "make release-check"]' || '[".ci/run"]') }}
+        command: ${{ fromJSON(inputs.release && '[".ci/run", "make release-check"]' || '[".ci/run", "make test-slow"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 240 # each command takes 60 to 90 minutes on two slow cores
+    timeout-minutes: 360 # the release check takes several hours on two slow cores
     env:
       REQUIRE_DOCKER: 1 # without an engine or Compose, the tests fail instead of being skipped
     container:

@@ -72,11 +72,12 @@ class Tiers(unittest.TestCase):
         def total(*names):
             chosen = tiers.choose([suite for name in names for suite in tiers.TIERS[name]()], [])
             return times.total([recorded[suite.name] for suite in chosen if suite.name in recorded])
-        self.assertLess(total("quick", "commit").cpu / 2, 45 * 60, ".ci/run should take 45 minutes on two cores")
+        # Slow cores take four times as long, and the builds come on top.
+        self.assertLess(total("quick", "commit").cpu / 2, 14 * 60, ".ci/run is too long: move a suite to `slow`")
         in_turn = [recorded[suite.name] for suite in tiers.release()
                    if suite.lane in (tiers.DOCKER, tiers.ALONE) and suite.name in recorded]
         self.assertLess(total("release").cpu / 2 + times.total(in_turn).wall, 120 * 60,
-                        "make release-check should take two hours")
+                        "the suites that only a release needs should take two hours")
 
     def test_the_search_skips_what_it_had_no_time_for_and_goes_on_there(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -115,7 +116,7 @@ class Tiers(unittest.TestCase):
         self.assertEqual(chosen(tiers.quick, "raft"),
                          [("labs/check-labs.py --texts", "raft"), ("labs/check-labs.py --short", "raft")])
         self.assertEqual(chosen(tiers.quick, "raft_rul"), [("unit/test_raft_rules", "")])
-        self.assertEqual(chosen(tiers.commit, "cheapest", "vr"), [("labs/check-labs.py --cheapest", "vr")])
+        self.assertEqual(chosen(tiers.commit, "cheapest", "swim"), [("labs/check-labs.py --cheapest", "swim")])
         self.assertNotIn(("labs/check-labs.py --short", "raft"), chosen(tiers.quick))
         self.assertRaises(LookupError, chosen, tiers.quick, "raft", "no such suite")
 
@@ -128,9 +129,9 @@ class Tiers(unittest.TestCase):
 
         def checked(tier, depth):
             return {lab for suite, lab in work(tier()) if suite.startswith(f"labs/check-labs.py {depth}")}
-        self.assertEqual(checked(tiers.commit, "--correct") | checked(tiers.commit, "--c-reference"), labs)
-        self.assertEqual(checked(tiers.commit, "--correct") | checked(tiers.release, "--correct"), labs)
-        self.assertEqual(checked(tiers.commit, "--cheapest"), labs)
+        self.assertEqual(checked(tiers.commit, "--c-reference"), labs)
+        self.assertEqual(checked(tiers.slow, "--correct") | checked(tiers.release, "--correct"), labs)
+        self.assertEqual(checked(tiers.slow, "--cheapest"), labs)
         self.assertEqual(checked(tiers.release, "--release"), labs)
         for top in tiers.TESTS / "right", tiers.TESTS / "wrong":
             self.assertLessEqual({path.relative_to(top).parts[0] for path in top.rglob("*.py")}, labs)

@@ -16,7 +16,7 @@ import sys
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import suites
 from job import drop_user_settings, prefer_plain_python
-from tiers import BUILD, DOCKER, ROOT, choose, commit, quick, script
+from tiers import BUILD, DOCKER, ROOT, choose, commit, quick, script, slow
 
 PROFILES, MERGED, PAGES = BUILD / "profiles", BUILD / "merged.profdata", BUILD / "html"
 LARGEST = 20
@@ -24,7 +24,7 @@ LARGEST = 20
 
 def ci_suites():
     """Without those that run another build, or no dlab."""
-    for suite in (*quick(), *commit(), script("docker/run.py", lane=DOCKER, minutes=30)):
+    for suite in (*quick(), *commit(), *slow(), script("docker/run.py", lane=DOCKER, minutes=30)):
         if "sanitized" not in suite.needs and not suite.name.startswith(("lint/", "tools/", "make ")):
             yield suite._replace(minutes=3 * suite.minutes)
 
