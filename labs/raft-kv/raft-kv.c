@@ -1098,10 +1098,7 @@ static const struct test tests[] = {
 			.script = "write; for 300; three-candidates; write" }) },
 	{ STORMS, .points = 4, .nodes = 3, .play = play_with_sessions, .config = "{\"snapshot_entries\":10}",
 		.swarm.max_nodes = 5, .phases = PHASES(
-		{ "faults", "clients time out, switch nodes and resend completed requests", .script = "storm 1500",
-			.when = has_no_write_crashes },
-		{ "write-crashes", "nodes also crash between the file writes of a handler",
-			.script = "write-crashes; storm 1500", .when = has_write_crashes },
+		{ "faults", "clients time out, switch nodes and resend completed requests", .script = "storm 1500" },
 		{ "last-write", "one of the two nodes with a new write restarts", .when = has_final_crash,
 			.play = crash_after_write },
 		{ "late-replies", "a deposed leader gets old replies while it serves reads", .when = has_late_replies,

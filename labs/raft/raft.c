@@ -77,22 +77,14 @@ static const struct part
 #define THREE_OF_FOUR "commit; a = leader; d = 1 of all-a; kill d; remove d; commit; caught-up; a = leader; " \
 	"d = 1 of members-a; kill d; b = 1 of members-ad; c = members-abd; "
 
-/* An eighth of the seeds. */
 static bool changes_members(struct play *p)
 {
-	return !mit_course_is_followed() && swarm_option(p, "added strategies") && swarm_option(p, "other faults") &&
-		swarm_option(p, "members");
-}
-
-/* Another eighth. Such a crash needs a traced step and a restart, so these runs take longer than the others. */
-static bool crashes_in_writes(struct play *p)
-{
-	return has_write_crashes(p) && swarm_option(p, "traced steps");
+	return !mit_course_is_followed() && swarm_one_in(p, "members", 8);
 }
 
 static bool has_usual_faults(struct play *p)
 {
-	return !changes_members(p) && !crashes_in_writes(p);
+	return !changes_members(p);
 }
 
 static bool ends_with_bare_majority(struct play *p)
@@ -102,15 +94,12 @@ static bool ends_with_bare_majority(struct play *p)
 
 static bool ends_with_pivot(struct play *p)
 {
-	return !changes_members(p) && !ends_with_bare_majority(p) && play_nodes(p) >= 3 && swarm_option(p, "pivot") &&
-		swarm_option(p, "traced steps");
+	return !changes_members(p) && !ends_with_bare_majority(p) && play_nodes(p) >= 3 && swarm_one_in(p, "pivot", 4);
 }
 
 static const struct test_phase storm_phases[] = {
 	{ "faults", "clients propose commands during random faults", .script = "storm 1500",
 		.when = has_usual_faults },
-	{ "write-crashes", "nodes also crash between the file writes of a handler", .script = "write-crashes; storm 1500",
-		.when = crashes_in_writes },
 	{ "changes", "membership changes are interrupted, down to two members", .script = "interrupted-changes 1500",
 		.when = changes_members },
 	{ "bare-majority", "a minority crashes, and the others must commit", .play = raft_bare_majority,

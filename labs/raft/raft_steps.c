@@ -1036,7 +1036,7 @@ static const struct scene_word words[] = {
 	{ .name = "two-changes", .act = raft_two_changes }, { .name = "malformed-change", .act = raft_malformed_change },
 	{ .name = "torn-snapshots", .act = raft_torn_snapshots },
 	{ .name = "torn-install", .act = raft_torn_install, .n = 1000 },
-	{ .name = "pivot", .act = raft_pivot }, { .name = "write-crashes", .act = write_crashes_in_storm },
+	{ .name = "pivot", .act = raft_pivot },
 	{ .name = "backlog", .act = raft_backlog }, { .name = "interrupted-changes", .act = raft_interrupted_changes },
 	{ .name = "member-storm", .act = raft_member_storm }, { .name = "delayed-change", .act = raft_delayed_change }, { 0 },
 };

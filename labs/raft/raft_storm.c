@@ -1,5 +1,4 @@
 /* raft_storm.c - a storm over a log: clients propose all the time, mostly to who leads, and do not wait long. */
-#include "parts/write_crash.h"
 #include "raft_steps.h"
 #include "storm.h"
 #include "strategy.h"
@@ -90,7 +89,5 @@ void raft_interrupted_changes(struct play *p, lane_set set, int64_t ms)
 {
 	raft_need_leader(p);
 	storm_add_strategy(p, &strategy_interrupted_requests);
-	if (swarm_option(p, "write crashes"))
-		write_crashes_in_storm(p, 0, 0);
 	raft_member_storm(p, set, ms);
 }

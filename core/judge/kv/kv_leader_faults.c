@@ -164,6 +164,5 @@ const struct scene_word kv_leader_fault_words[] = {
 	{ .name = "pivot-messages", .act = pivot, .n = PIVOT_OLD_MESSAGES },
 	{ .name = "pivot-follower", .act = pivot, .n = PIVOT_FOLLOWER_WRITES },
 	{ .name = "pivot-leader", .act = pivot, .n = PIVOT_LEADER_WRITES },
-	{ .name = "write-crashes", .act = write_crashes_in_storm },
 	{ .more = kv_words },
 };

@@ -26,8 +26,7 @@ void kv_pivot(struct play *, lane_set group, int leader, enum pivot_fault);
  *
  *   pause-leader LEADER
  *   pause-idle LEADER     kv_pause_after_round; pause-reading does it during a read
- *   pivot LEADER          a random one of its faults; pivot-messages, pivot-follower and pivot-leader name one
- *   write-crashes         before `storm` (parts/write_crash.h) */
+ *   pivot LEADER          a random one of its faults; pivot-messages, pivot-follower and pivot-leader name one */
 extern const struct scene_word kv_leader_fault_words[];
 
 /* A script with each of the three, for a lab that has the word `leader`. */

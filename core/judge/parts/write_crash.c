@@ -2,10 +2,7 @@
 
 #include "judge/lab/phase.h"
 #include "judge/play/faults/crash_point.h"
-#include "judge/play/faults/storm.h"
-#include "judge/play/faults/swarm.h"
 #include "judge/play/play.h"
-#include "judge/search/strategy.h"
 
 bool write_crash_is_supported(struct play *p)
 {
@@ -36,22 +33,4 @@ bool write_crash_disarm(struct play *p, int node)
 	play_cancel_write_crashes(p);
 	play_for(p, 0);
 	return !play_is_up(p, node);
-}
-
-void write_crashes_in_storm(struct play *p, lane_set, int64_t)
-{
-	if (write_crash_is_supported(p))
-		storm_add_strategy(p, &strategy_write_crashes);
-	if (swarm_option(p, "lost state"))
-		storm_add_strategy(p, &strategy_lost_state);
-}
-
-bool has_write_crashes(struct play *p)
-{
-	return swarm_option(p, "added strategies") && !swarm_option(p, "other faults");
-}
-
-bool has_no_write_crashes(struct play *p)
-{
-	return !has_write_crashes(p);
 }

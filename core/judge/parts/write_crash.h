@@ -15,10 +15,5 @@ bool write_crash_arm(struct play *, int node, int nth);
 void write_crash_await(struct play *, int node, int64_t limit_ms);
 /* True if the node is down. The caller restarts it. */
 bool write_crash_disarm(struct play *, int node);
-/* A script's word, before that of a storm: adds such crashes to it, and isolates those who could repair the damage. */
-void write_crashes_in_storm(struct play *, lane_set unused, int64_t unused_n);
-/* True for a quarter of the seeds of a randomized fault test, and for the others. */
-bool has_write_crashes(struct play *);
-bool has_no_write_crashes(struct play *);
 
 #endif

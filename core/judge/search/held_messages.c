@@ -80,9 +80,8 @@ static void *begin(struct play *p, const struct search *search)
 {
 	struct held_messages *s = arena_zero(play_arena(p), sizeof *s);
 	rng_seed(&s->rng, rng_derive(play_seed(p), STREAM_HELD));
-	if (!search->has_single_faults || !model_allows_holding(p) || rng_below(&s->rng, 2))
+	if (!search->has_single_faults || !model_allows_holding(p))
 		return NULL;
-	play_note(p, "this seed also holds single messages");
 	s->search = search;
 	s->sampler.rest_ms = rng_between(&s->rng, search->ms / 4, 2 * search->ms);
 	s->transitions = transitions_new(p);
@@ -97,4 +96,5 @@ static void end(struct play *, void *state)
 		s->hold[i].awaits_release = false;
 }
 
-const struct strategy strategy_held_messages = { .begin = begin, .see = see, .end = end };
+const struct strategy strategy_held_messages = { .does = "holds single messages", .one_in = 2,
+	.begin = begin, .see = see, .end = end };

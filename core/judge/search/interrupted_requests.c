@@ -1,18 +1,26 @@
-/* interrupted_requests.c - separates a node from some others as it begins a client's request, drawn by type.
+/* interrupted_requests.c - separates a node from some others right after a step, so that what it has just sent is lost.
  *
- * The request then stays half done, on the node and on those that it still reaches, for about as long as the others
- * need to replace it. Half of these nodes also restart meanwhile. */
+ * The work then stays half done, on the node and on those that it still reaches, for up to as long as the others need
+ * to replace it. Most of these nodes also restart immediately, and some again once they have acted on what they
+ * recovered. Steps are of one kind if they have the same types of input and output, and rare kinds are preferred. */
+#include "judge/play/faults/swarm.h"
 #include "strategy.h"
-#include "strategy_parts.h"
 
-enum { STREAM_INTERRUPTED = 74, REST_MS = 500, CUT_LEAST_MS = 20, CUT_MOST_MS = 700 };
+enum { STREAM_INTERRUPTED = 74, STEP_KINDS = 251, CUT_LEAST_MS = 5, CUT_MOST_MS = 700, CRASHES_MOST = 6 };
+
+struct step {
+	const struct event *input; /* NULL: no step is being watched */
+	uint64_t kind;
+	bool involves_others;      /* it does more than answer the request that it has received */
+};
 
 struct interruption {
 	const struct search *search;
 	struct rng rng;
-	struct type_sampler sampler;
+	struct step step;
+	uint64_t steps_seen[STEP_KINDS];
 	bool is_active, has_ended;
-	int node;
+	int node, crashes_left;
 	lane_set unreachable;
 };
 
@@ -23,13 +31,16 @@ static void set_links(struct play *p, const struct interruption *s, uint8_t kind
 	s->search->inject(p, &(struct fault){ .kind = kind, .from = s->unreachable, .to = node }, kind == FAULT_CUT);
 }
 
+static void resume(struct play *, void *state)
+{
+	((struct interruption *)state)->is_active = false;
+}
+
 static void reconnect(struct play *p, void *state)
 {
 	struct interruption *s = state;
-	if (s->has_ended)
-		return;
-	set_links(p, s, FAULT_UNCUT);
-	s->is_active = false;
+	if (!s->has_ended)
+		set_links(p, s, FAULT_UNCUT);
 }
 
 static void restart(struct play *p, void *state)
@@ -42,49 +53,67 @@ static void restart(struct play *p, void *state)
 static void crash(struct play *p, void *state)
 {
 	struct interruption *s = state;
-	if (s->search->is_over(p) || !play_is_up(p, s->node))
+	if (s->search->is_over(p) || !play_is_up(p, s->node) || s->crashes_left == 0)
 		return;
+	s->crashes_left--;
 	s->search->inject(p, &(struct fault){ .kind = FAULT_KILL, .from = lane_bit(s->node) }, true);
 	play_at(p, 1, restart, s);
 }
 
-static void interrupt(struct play *p, void *state)
+/* A pause of up to the same length follows, in which the cluster can make progress. */
+static void interrupt(struct play *p, struct interruption *s)
 {
-	struct interruption *s = state;
-	if (s->search->is_over(p))
-		return;
 	lane_set others = lanes_all_nodes(play_lanes(p)) & ~lane_bit(s->node);
 	lane_set reachable = rng_below(&s->rng, 2) ? 0 : (lane_set)rng_next(&s->rng);
-	int64_t ms = rng_between(&s->rng, CUT_LEAST_MS, CUT_MOST_MS);
+	int64_t ms = (int64_t)log_uniform(&s->rng, CUT_LEAST_MS, CUT_MOST_MS);
 	s->unreachable = others & ~reachable ? others & ~reachable : others;
 	set_links(p, s, FAULT_CUT);
-	if ((s->search->may_crash & lane_bit(s->node)) && rng_below(&s->rng, 2))
-		play_at(p, rng_between(&s->rng, 1, ms - 2), crash, s);
+	uint64_t crashes = s->search->may_crash & lane_bit(s->node) ? rng_below(&s->rng, 3) : 0;
+	if (crashes > 0)
+		crash(p, s);
+	if (crashes > 1)
+		play_at(p, rng_between(&s->rng, 2, ms - 2), crash, s);
 	play_at(p, ms, reconnect, s);
+	play_at(p, ms + rng_between(&s->rng, 1, ms), resume, s);
 }
 
-/* A request that is refused in the same step starts nothing, so this waits for the node's first message. */
+/* The nth step of a kind is chosen with a probability of 1 in 2n. The long outage keeps the faults that began it. */
+static void step_ended(struct play *p, void *state)
+{
+	struct interruption *s = state;
+	s->step.input = NULL;
+	s->is_active = s->step.involves_others && !s->search->is_over(p) && s->search->outage_left_ms(p) == 0 &&
+		rng_below(&s->rng, 2 * ++s->steps_seen[s->step.kind % STEP_KINDS]) == 0;
+	if (s->is_active)
+		interrupt(p, s);
+}
+
 static void see(struct play *p, void *state, const struct event *e)
 {
 	struct interruption *s = state;
-	if (s->is_active || e->kind != EVENT_SEND || !e->cause || !lane_is_node(play_lanes(p), e->src))
+	if (s->is_active || (e->kind != EVENT_SEND && e->kind != EVENT_REPLY) || !e->cause ||
+		!lane_is_node(play_lanes(p), e->src))
 		return;
-	const struct event *request = trace_at(play_trace(p), e->cause);
-	if (request->kind != EVENT_CALL || !type_sampler_picks(&s->sampler, &s->rng, request))
-		return;
-	s->is_active = true;
-	s->node = e->src;
-	play_at(p, 0, interrupt, s);
+	const struct event *input = trace_at(play_trace(p), e->cause);
+	if (!s->step.input) {
+		s->step = (struct step){ .input = input, .kind = input->type };
+		s->node = e->src;
+		play_at(p, 0, step_ended, s);
+	}
+	if (input == s->step.input) {
+		s->step.kind = rng_derive(s->step.kind, e->type);
+		s->step.involves_others |= e->kind == EVENT_SEND || input->kind != EVENT_CALL;
+	}
 }
 
 static void *begin(struct play *p, const struct search *search)
 {
-	if (play_nodes(p) < 2 || (play_test(p)->swarm.without & SWARM_PARTITION))
+	if (play_nodes(p) < 2 || !search->has_single_faults || (play_test(p)->swarm.without & SWARM_PARTITION))
 		return NULL;
 	struct interruption *s = arena_zero(play_arena(p), sizeof *s);
 	rng_seed(&s->rng, rng_derive(play_seed(p), STREAM_INTERRUPTED));
 	s->search = search;
-	s->sampler.rest_ms = REST_MS;
+	s->crashes_left = CRASHES_MOST;
 	return s;
 }
 
@@ -93,4 +122,5 @@ static void end(struct play *, void *state)
 	((struct interruption *)state)->has_ended = true;
 }
 
-const struct strategy strategy_interrupted_requests = { .begin = begin, .see = see, .end = end };
+const struct strategy strategy_interrupted_requests = { .does = "cuts nodes off in the middle of their work",
+	.one_in = 6, .begin = begin, .see = see, .end = end };

@@ -85,7 +85,7 @@ static void see(struct play *p, void *state, const struct event *e)
 
 static void *begin(struct play *p, const struct search *search)
 {
-	if (play_nodes(p) < 3 || !search->role || (play_test(p)->swarm.without & SWARM_PARTITION))
+	if (play_nodes(p) < 3 || (play_test(p)->swarm.without & SWARM_PARTITION))
 		return NULL;
 	struct lost_state *s = arena_zero(play_arena(p), sizeof *s);
 	rng_seed(&s->rng, rng_derive(play_seed(p), STREAM_LOST_STATE));
@@ -99,4 +99,5 @@ static void end(struct play *, void *state)
 	((struct lost_state *)state)->has_ended = true;
 }
 
-const struct strategy strategy_lost_state = { .begin = begin, .see = see, .end = end };
+const struct strategy strategy_lost_state = { .does = "isolates nodes that could repair another", .one_in = 4,
+	.begin = begin, .see = see, .end = end };

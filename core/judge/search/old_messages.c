@@ -182,9 +182,8 @@ static void *begin(struct play *p, const struct search *search)
 {
 	struct old_messages *s = arena_zero(play_arena(p), sizeof *s);
 	rng_seed(&s->rng, rng_derive(play_seed(p), STREAM_OLD));
-	if (!search->has_single_faults || !model_allows_redelivery(p) || rng_below(&s->rng, 2))
+	if (!search->has_single_faults || !model_allows_redelivery(p))
 		return NULL;
-	play_note(p, "this seed also delivers old messages again");
 	s->search = search;
 	s->transitions = transitions_new(p);
 	s->first_seq = trace_count(play_trace(p));
@@ -195,4 +194,5 @@ static void *begin(struct play *p, const struct search *search)
 	return s;
 }
 
-const struct strategy strategy_old_messages = { .begin = begin, .see = see };
+const struct strategy strategy_old_messages = { .does = "delivers old messages again", .one_in = 2,
+	.begin = begin, .see = see };

@@ -81,9 +81,8 @@ static void *begin(struct play *p, const struct search *search)
 {
 	struct quick_restarts *s = arena_zero(play_arena(p), sizeof *s);
 	rng_seed(&s->rng, rng_derive(play_seed(p), STREAM_RESTARTS));
-	if (!search->may_crash || !play_time_is_exact(p) || rng_below(&s->rng, 3))
+	if (!search->may_crash || !play_time_is_exact(p))
 		return NULL;
-	play_note(p, "this seed also restarts nodes within milliseconds");
 	s->search = search;
 	s->sampler.rest_ms = search->ms;
 	s->crashes_left = CRASHES_MOST;
@@ -91,4 +90,5 @@ static void *begin(struct play *p, const struct search *search)
 	return s;
 }
 
-const struct strategy strategy_quick_restarts = { .begin = begin, .see = see };
+const struct strategy strategy_quick_restarts = { .does = "restarts nodes within milliseconds", .one_in = 3,
+	.begin = begin, .see = see };

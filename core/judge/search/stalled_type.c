@@ -50,7 +50,7 @@ static void see(struct play *p, void *state, const struct event *e)
 static void *begin(struct play *p, const struct search *search)
 {
 	uint64_t seed = rng_derive(play_seed(p), STREAM_STALLED);
-	if (!model_allows_holding(p) || play_lab(p)->kind != LAB_LINES || seed % 2)
+	if (!model_allows_holding(p) || play_lab(p)->kind != LAB_LINES)
 		return NULL;
 	struct stalled_type *s = arena_zero(play_arena(p), sizeof *s);
 	lane_set nodes = lanes_all_nodes(play_lanes(p)), services = (lane_bit(SERVICES) - 1) << play_nodes(p);
@@ -59,4 +59,5 @@ static void *begin(struct play *p, const struct search *search)
 	return s;
 }
 
-const struct strategy strategy_stalled_type = { .begin = begin, .see = see };
+const struct strategy strategy_stalled_type = { .does = "holds one type of message for long", .one_in = 2,
+	.begin = begin, .see = see };

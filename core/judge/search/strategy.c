@@ -8,6 +8,9 @@ const struct strategy *const strategies[] = {
 	&strategy_old_messages,
 	&strategy_stalled_type,
 	&strategy_quick_restarts,
+	&strategy_write_crashes,
+	&strategy_interrupted_requests,
+	&strategy_lost_state,
 	NULL,
 };
 

@@ -15,7 +15,7 @@ struct search {
 	unsigned faults;            /* enum swarm_fault: the kinds that this seed drew within the lab's fault model */
 	lane_set may_crash;
 	bool has_single_faults;     /* the fabric can lose, hold and redeliver one message */
-	int (*role)(struct play *); /* the leader, or -1; NULL: the lab has none */
+	int (*role)(struct play *); /* the leader, or -1 */
 	struct schedule_run *schedule; /* of a run of `dlab explore` (schedule_run.h); or NULL */
 	/* Injects any fault and does not wait for its effects. A fault that undoes another must not be shrinkable. */
 	void (*inject)(struct play *, const struct fault *, bool shrinkable);
@@ -28,6 +28,8 @@ struct search {
 };
 
 struct strategy {
+	const char *does;      /* for the run's notes: "holds single messages" */
+	int one_in;            /* of the seeds that run it, if it is in `strategies`; 0: all */
 	bool follows_schedule; /* it runs only if there is a schedule, and the others only if there is none */
 	/* Returns its state, in the run's arena; NULL: it takes no part in this run. */
 	void *(*begin)(struct play *, const struct search *);
@@ -41,10 +43,7 @@ struct strategy {
 bool search_try(struct play *, const struct search *, const struct fault *);
 
 extern const struct strategy strategy_held_messages, strategy_old_messages, strategy_stalled_type,
-	strategy_quick_restarts;
-
-/* These run only where a lab adds them (storm_add_strategy). */
-extern const struct strategy strategy_interrupted_requests, strategy_lost_state, strategy_write_crashes;
+	strategy_quick_restarts, strategy_interrupted_requests, strategy_lost_state, strategy_write_crashes;
 
 /* Those of every storm. Ended by NULL. */
 extern const struct strategy *const strategies[];

@@ -1,7 +1,9 @@
-/* write_crashes.c - crashes a node after one of the file writes that follow a message, drawn by type, and restarts it.
+/* write_crashes.c - crashes a node after one of the file writes that follow a message or a request, drawn by type,
+ * and restarts it.
  *
  * No link is cut, so earlier messages reach the new incarnation. For a third of the crashes, the node first gets the
- * message undisturbed, and crashes over a late copy. The fabric must support FAULT_WRITECRASH. */
+ * message undisturbed, and crashes over a late copy. */
+#include "judge/lab/phase.h"
 #include "trace/message_fault.h"
 #include "strategy.h"
 #include "strategy_parts.h"
@@ -73,7 +75,8 @@ static void arm(struct play *p, void *attempt)
 static void begin_attempt(struct play *p, struct write_crashes *s, const struct event *send)
 {
 	struct attempt *a = s->attempt = arena_zero(play_arena(p), sizeof *a);
-	*a = (struct attempt){ .owner = s, .send = send, .is_copy = model_allows_redelivery(p) && !rng_below(&s->rng, 3) };
+	*a = (struct attempt){ .owner = s, .send = send,
+		.is_copy = send->kind == EVENT_SEND && model_allows_redelivery(p) && !rng_below(&s->rng, 3) };
 	s->attempts_left--;
 	play_at(p, a->is_copy ? rng_between(&s->rng, 1, COPY_MOST_MS) : 0, arm, a);
 }
@@ -87,14 +90,15 @@ static void see(struct play *p, void *state, const struct event *e)
 		s->crashes_left--;
 		play_at(p, rng_between(&s->rng, 1, DOWN_MOST_MS), restart, a);
 	}
-	if (!a && s->crashes_left > 0 && s->attempts_left > 0 && model_covers_message(p, e) &&
+	if (!a && s->crashes_left > 0 && s->attempts_left > 0 && (e->kind == EVENT_CALL || model_covers_message(p, e)) &&
 		(s->search->may_crash & lane_bit(e->dst)) && type_sampler_picks(&s->sampler, &s->rng, e))
 		begin_attempt(p, s, e);
 }
 
 static void *begin(struct play *p, const struct search *search)
 {
-	if (!search->may_crash || !search->has_single_faults)
+	if (!search->may_crash || !search->has_single_faults || !play_time_is_exact(p) ||
+		!play_supports(p, NEEDS_WRITE_CRASH, "crashes after a file write"))
 		return NULL;
 	struct write_crashes *s = arena_zero(play_arena(p), sizeof *s);
 	rng_seed(&s->rng, rng_derive(play_seed(p), STREAM_WRITE_CRASHES));
@@ -113,4 +117,5 @@ static void end(struct play *p, void *state)
 	s->has_ended = true;
 }
 
-const struct strategy strategy_write_crashes = { .begin = begin, .see = see, .end = end };
+const struct strategy strategy_write_crashes = { .does = "crashes nodes after a file write", .one_in = 3,
+	.begin = begin, .see = see, .end = end };

@@ -20,11 +20,13 @@ enum harm_kind { HARM_CRASH, HARM_ISOLATE, HARM_MUTE, HARM_PAUSE, HARM_DELAY };
 struct harm {
 	enum harm_kind kind;
 	int node;
+	bool loses_reply; /* the node's last message must not arrive */
 };
 
 struct ambush {
 	bool armed;
 	bool awaits_reaction; /* its victim is the first node other than `node` to send a rare type */
+	bool awaits_reply;    /* only replies to other nodes count, so its victim has just acted on a request */
 	int node;             /* or ANY */
 	int64_t messages;     /* the victim sends or receives this many more */
 };
@@ -139,9 +141,9 @@ static bool draw_harm(const struct play *p, struct follow_up *f, struct harm *h)
 {
 	enum harm_kind kinds[8];
 	uint64_t n = 0;
-	for (int weight = 0; weight < 3 && (f->may_crash & lane_bit(h->node)); weight++)
+	for (int weight = 0; weight < 3 && (f->may_crash & lane_bit(h->node)) && !h->loses_reply; weight++)
 		kinds[n++] = HARM_CRASH;
-	if (f->may_pause & lane_bit(h->node))
+	if ((f->may_pause & lane_bit(h->node)) && !h->loses_reply)
 		kinds[n++] = HARM_PAUSE;
 	if (p->swarm->faults & SWARM_PARTITION) {
 		kinds[n++] = HARM_ISOLATE;
@@ -177,10 +179,10 @@ static void do_harm(struct play *p, void *arg)
 }
 
 /* Not from inside an event: the node first finishes its step. */
-static void harm_soon(struct play *p, int node)
+static void harm_soon(struct play *p, int node, bool loses_reply)
 {
 	struct harm *h = arena_zero(&p->arena, sizeof *h);
-	h->node = node;
+	*h = (struct harm){ .node = node, .loses_reply = loses_reply };
 	play_at(p, 0, do_harm, h);
 }
 
@@ -191,10 +193,16 @@ static bool count_and_is_rare(struct follow_up *f, uint16_t type)
 	return RARE_SHARE * f->sent[type % TYPES_COUNTED]++ <= f->sent_total++;
 }
 
-static void see_message(struct play *p, struct follow_up *f, int node, bool rare)
+static bool is_reply(const struct play *p, const struct event *e)
+{
+	const struct event *input = e->kind == EVENT_SEND && e->cause ? trace_at(p->trace, e->cause) : NULL;
+	return input && input->kind == EVENT_RECV && input->src == e->dst;
+}
+
+static void see_message(struct play *p, struct follow_up *f, const struct event *e, int node, bool rare)
 {
 	struct ambush *a = &f->ambush;
-	if (!a->armed)
+	if (!a->armed || (a->awaits_reply && !is_reply(p, e)))
 		return;
 	if (a->awaits_reaction && rare && node != a->node) {
 		a->awaits_reaction = false;
@@ -204,7 +212,7 @@ static void see_message(struct play *p, struct follow_up *f, int node, bool rare
 		return;
 	a->armed = false;
 	f->ambushes_left -= f->ambushes_left > 0;
-	harm_soon(p, node);
+	harm_soon(p, node, a->awaits_reply);
 }
 
 void follow_up_see(struct play *p, const struct event *e)
@@ -215,12 +223,12 @@ void follow_up_see(struct play *p, const struct event *e)
 	switch (e->kind) {
 	case EVENT_SEND:
 		if (lane_is_node(&p->lanes, e->src))
-			see_message(p, f, e->src, count_and_is_rare(f, e->type));
+			see_message(p, f, e, e->src, count_and_is_rare(f, e->type));
 		break;
 	case EVENT_RECV:
 	case EVENT_CALL:
 		if (lane_is_node(&p->lanes, e->dst))
-			see_message(p, f, e->dst, false);
+			see_message(p, f, e, e->dst, false);
 		break;
 	case EVENT_KILL:
 	case EVENT_PAUSE: node_failed(f, e->src); break;
@@ -249,14 +257,17 @@ static void force_outage(struct play *p, void *arg)
 {
 	struct follow_up *f = arg;
 	if (f->outage_due)
-		harm_soon(p, any_node(p, f));
+		harm_soon(p, any_node(p, f), false);
 }
 
 static void await_outage(struct play *p, void *arg)
 {
 	struct follow_up *f = arg;
 	f->outage_due = true;
-	if (!f->ambush.armed || one_in(f, 2))
+	if (swarm_option(p, "outage before a reply"))
+		f->ambush = (struct ambush){ .armed = true, .awaits_reply = true, .node = ANY,
+			.messages = rng_between(&f->rng, 1, 4) };
+	else if (!f->ambush.armed || one_in(f, 2))
 		f->ambush = (struct ambush){ .armed = true, .node = ANY, .messages = rng_between(&f->rng, 1, 16) };
 	play_at(p, AMBUSH_WAIT_MS, force_outage, f);
 }

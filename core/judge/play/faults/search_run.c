@@ -26,11 +26,14 @@ static void begin_strategy(struct play *p, struct running_strategy *r)
 {
 	if (r->strategy->follows_schedule != (p->swarm->schedule != NULL))
 		return;
-	r->state = r->strategy->begin(p, &p->search->search);
 	struct running_strategy **last = &p->search->first;
-	while (*last)
-		last = &(*last)->next;
+	for (; *last; last = &(*last)->next)
+		if ((*last)->strategy == r->strategy)
+			return;
+	r->state = r->strategy->begin(p, &p->search->search);
 	*last = r->state ? r : NULL;
+	if (r->state && r->strategy->does)
+		play_note(p, "this seed also %s", r->strategy->does);
 }
 
 static struct running_strategy *new_running(struct play *p, const struct strategy *strategy)
@@ -50,8 +53,9 @@ void search_begin(struct play *p, int64_t ms, lane_set may_crash, int (*role)(st
 		.schedule = p->swarm->schedule,
 		.has_single_faults = fabric_check_fault(p->ops, &p->cluster, FAULT_HOLD, &ignored) == 0,
 		.inject = play_strike, .at = storm_at, .is_over = is_over, .outage_left_ms = storm_outage_left_ms };
-	for (size_t i = 0; strategies[i]; i++)
-		begin_strategy(p, new_running(p, strategies[i]));
+	for (const struct strategy *const *s = strategies; *s; s++)
+		if (!(*s)->one_in || swarm_pick(p, (*s)->does, (*s)->one_in) == 0)
+			begin_strategy(p, new_running(p, *s));
 }
 
 static void begin_added(struct play *p, void *running)

@@ -3,6 +3,7 @@
 #include "fabric/server_node.h"
 #include "judge/lab/phase.h"
 #include "judge/play/play.h"
+#include "judge/search/strategy.h"
 #include "trace/canon.h"
 #include "trace/lab_terms.h"
 #include "follow_up.h"
@@ -26,6 +27,8 @@ struct storm {
 	unsigned faults;            /* enum swarm_fault */
 	double pace;
 	int (*role)(struct play *);
+	int leader;                 /* as reported up to the event `reports_read`; -1: nobody */
+	uint64_t reports_read;
 	int64_t end_ns;
 	bool over;
 	void (*listens)(struct play *, const struct event *); /* who did before */
@@ -159,7 +162,7 @@ static void happened(struct play *p, const struct event *e)
 static int choose(struct play *p)
 {
 	struct storm *s = p->storm;
-	int node = (int)rng_below(&s->rng, (uint64_t)p->lanes.nodes), role = s->role ? s->role(p) : -1;
+	int node = (int)rng_below(&s->rng, (uint64_t)p->lanes.nodes), role = s->role(p);
 	return rng_below(&s->rng, 2) && role >= 0 ? role : node;
 }
 
@@ -209,7 +212,7 @@ static void walk(struct play *p, void *arg);
 static void walk_wait(struct play *p, void *arg)
 {
 	struct storm *s = p->storm;
-	int role = s->role ? s->role(p) : -1;
+	int role = s->role(p);
 	bool led = role >= 0 && role != s->led && (s->group & lane_bit(role));
 	(void)arg;
 	if (!led && storm_now(p) < s->patience_ns) {
@@ -287,12 +290,13 @@ static void start_nemesis(struct play *p, struct storm *s, int64_t ms, lane_set 
 /* The node that last reported the role of leader or primary, or -1. */
 static int reported_leader(struct play *p)
 {
-	for (uint64_t seq = trace_count(p->trace); seq > 0; seq--) {
-		const struct event *e = trace_at(p->trace, seq);
+	struct storm *s = p->storm;
+	while (s->reports_read < trace_count(p->trace)) {
+		const struct event *e = trace_at(p->trace, ++s->reports_read);
 		if (e->kind == EVENT_STATE && state_leads(e->text))
-			return e->src;
+			s->leader = e->src;
 	}
-	return -1;
+	return s->leader;
 }
 
 /* Real servers take seconds to notice a fault, and their packets say nothing about the protocol. So they get one long
@@ -310,6 +314,13 @@ static void start_server_faults(struct play *p, struct storm *s, int64_t ms, lan
 		.role = reported_leader, .kinds = kinds, .spare = spare });
 }
 
+/* Under all faults at once, a cluster completes few requests, and hides the bugs that need progress before a fault. */
+static bool draws_calm(const struct play *p)
+{
+	return p->lab->kind == LAB_LINES && p->lanes.nodes > 1 && play_order_is_exact(p) &&
+		(p->storm->faults & SWARM_PARTITION) && swarm_one_in(p, "calm", 3);
+}
+
 void storm_begin(struct play *p, enum storm_kind kind, int64_t ms, int (*role)(struct play *))
 {
 	enum { KILLS, WALKS, LATE_ONLY, CHARACTERS };
@@ -320,28 +331,35 @@ void storm_begin(struct play *p, enum storm_kind kind, int64_t ms, int (*role)(s
 	s->kind = kind;
 	s->faults = p->swarm ? p->swarm->faults : SWARM_ALL & ~p->test->swarm.without;
 	s->pace = p->swarm ? p->swarm->pace : 1;
-	s->role = role;
-	s->led = -1;
+	s->role = role ? role : reported_leader;
+	s->leader = s->led = -1;
 	s->end_ns = storm_now(p) + ms * NS_PER_MS;
 	s->listens = p->happened;
 	p->happened = happened;
 	p->settled = true; /* that a node speaks by itself is found by the other tests; it takes real time */
 	if (p->spec->schedule) { /* `dlab explore` has chosen the faults */
-		search_begin(p, ms, mortals(p), role);
+		search_begin(p, ms, mortals(p), s->role);
 		return;
 	}
 	if (is_server_node(p->spec->argv)) {
 		start_server_faults(p, s, ms, spare);
 		return;
 	}
+	bool is_calm = draws_calm(p);
+	if (is_calm)
+		p->swarm->faults = s->faults &= ~(unsigned)(SWARM_LOSS | SWARM_DUPLICATE | SWARM_REORDER);
 	if (p->swarm) {
 		p->swarm->faults &= mortals(p) ? SWARM_ALL : ~(unsigned)SWARM_CRASH;
 		swarm_note(p);
 		follow_up_begin(p, ms, mortals(p), s->faults & SWARM_PAUSE ? lanes_all_nodes(&p->lanes) & ~spare : 0);
-		search_begin(p, ms, mortals(p), role);
+		search_begin(p, ms, mortals(p), s->role);
+	}
+	if (is_calm) {
+		storm_add_strategy(p, &strategy_interrupted_requests);
+		return;
 	}
 	bad_network(p, s);
-	uint64_t character = rng_below(&s->rng, CHARACTERS);
+	int character = p->swarm ? swarm_pick(p, "character", CHARACTERS) : (int)rng_below(&s->rng, CHARACTERS);
 	if (character == WALKS && (s->faults & SWARM_PARTITION))
 		storm_at(p, 3 * WARM_UP_MS, walk, NULL);
 	else if (character != LATE_ONLY || !(s->faults & SWARM_DELAY))

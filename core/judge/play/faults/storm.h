@@ -11,6 +11,7 @@
  * By the seed each storm has a character: nodes are killed, paused and cut off; or who reaches whom changes as soon
  * as somebody leads, as in Figure 8 of the Raft paper; or the network alone is bad. In all of them messages wait (the
  * fault LATE), who is the first to apply something new may die of it, and the power may fail.
+ * A calm seed has none of that, so that the cluster makes progress between the faults that react to it.
  *
  * Each seed uses a subset of these faults (swarm.h), adds faults that react to the run (follow_up.h), and has one long
  * outage (storm_clock.h).
@@ -24,9 +25,10 @@
 enum storm_kind { STORM, SQUALL, GALE, STORM_KINDS };
 
 /* Starts it and returns. It ends by itself; play_calm mends what is broken then. `role`: who has it now (the leader,
- * say), -1: nobody; or NULL. */
+ * say), -1: nobody. With NULL, it is the node that last reported the role of leader or primary. */
 void storm_begin(struct play *, enum storm_kind, int64_t ms, int (*role)(struct play *));
-/* Adds a strategy (strategy.h) to the storm that begins in this instant, before or after this call. */
+/* Adds a strategy (strategy.h) to the storm that begins in this instant, before or after this call, whether or not the
+ * seed has drawn it. */
 struct strategy;
 void storm_add_strategy(struct play *, const struct strategy *);
 /* So long its clients wait for an answer before they ask elsewhere or give up: some are in a hurry. */

@@ -10,7 +10,8 @@
 
 enum {
 	STREAM_SWARM = 42,
-	OUTAGE_LEAST_MS = 5, OUTAGE_MOST_MS = 60000, OUTAGE_REAL_TIME_MS = 1000,
+	OUTAGE_LEAST_MS = 5, OUTAGE_MOST_MS = 60000, OUTAGE_SHORT_MS = 1000,
+	SMALL_SEEDS = 5,
 	BACKOFF_FACTOR =
 		2, /* a retry interval that doubles, with jitter, is less than twice the time since the first try */
 };
@@ -19,9 +20,14 @@ static const char *const fault_names[] = {
 	"loss", "duplication", "reordering", "delay", "partition", "pause", "crash",
 };
 
+static double log_scale(double unit, double least, double most)
+{
+	return least * exp(unit * log(most / least));
+}
+
 double log_uniform(struct rng *rng, double least, double most)
 {
-	return least * exp(rng_unit(rng) * log(most / least));
+	return log_scale(rng_unit(rng), least, most);
 }
 
 /* --- the configuration of a seed --- */
@@ -29,6 +35,12 @@ double log_uniform(struct rng *rng, double least, double most)
 bool test_is_swarm(const struct test *t)
 {
 	return t->storms > 0 && !scenario_of_test(t);
+}
+
+/* Small runs come first, because their failures are cheap to find and easy to read. */
+static bool is_small(const struct play *p)
+{
+	return p->spec->seed <= SMALL_SEEDS;
 }
 
 static int least_nodes(const struct test *t)
@@ -53,23 +65,45 @@ struct test swarm_row_of(const struct test *main, const struct test *row)
 	return t;
 }
 
-/* A variant is written for its own cluster size, so a size that the user chose leaves out those that cannot have it. */
-static const struct test *draw_row(const struct test *main, struct rng *rng, int forced_nodes)
+int swarm_pick(const struct play *p, const char *name, int n)
 {
-	const struct test *variants = main->swarm.variants;
-	uint64_t n = 0;
+	const struct swarm *s = p->swarm;
+	uint64_t size = (uint64_t)n, round = rng_derive(s->turn / size, s->row);
+	return (int)((s->turn % size + rng_derive(hash_bytes(0, name, strlen(name)), round) % size) % size);
+}
+
+/* A number from 0 to 1. Every n seeds of a row have one in each nth of that range. */
+static double spread_unit(const struct play *p, struct rng *rng, const char *name, int n)
+{
+	return (swarm_pick(p, name, n) + rng_unit(rng)) / n;
+}
+
+/* Of every two seeds, one runs the main row and one a variant. A variant is written for its own cluster size, so a size
+ * that the user chose leaves out those that cannot have it. */
+static const struct test *draw_row(struct play *p)
+{
+	struct swarm *s = p->swarm;
+	const struct test *main = p->test, *variants = main->swarm.variants;
+	int n = 0, forced_nodes = p->spec->nodes;
 	while (variants && variants[n].nodes)
 		n++;
-	uint64_t draw = n ? rng_below(rng, 2 * n) : 0;
-	if (draw >= n)
+	s->turn = p->spec->seed - 1;
+	if (n == 0)
 		return main;
-	const struct test *row = &variants[draw];
+	bool is_variant = swarm_pick(p, "has a variant", 2);
+	s->turn /= 2;
+	if (!is_variant)
+		return main;
+	int variant = swarm_pick(p, "variant", n);
+	s->turn /= (uint64_t)n;
+	s->row = 1 + (uint64_t)variant;
+	const struct test *row = &variants[variant];
 	return forced_nodes && (forced_nodes < least_nodes(row) || forced_nodes > most_nodes(row)) ? main : row;
 }
 
-static struct test choose_row(struct play *p, struct rng *rng)
+static struct test choose_row(struct play *p)
 {
-	const struct test *row = draw_row(p->test, rng, p->spec->nodes);
+	const struct test *row = draw_row(p);
 	if (row == p->test)
 		return *row;
 	const char *name = row->id && row->title ? play_text(p, "variant %s (%s)", row->id, row->title) : "a variant";
@@ -79,43 +113,45 @@ static struct test choose_row(struct play *p, struct rng *rng)
 	return swarm_row_of(p->test, row);
 }
 
-static unsigned draw_faults(struct rng *rng, unsigned allowed)
+/* Half of the seeds have each kind of fault, and three quarters each of those that disrupt the most. */
+static unsigned draw_faults(const struct play *p, unsigned allowed)
 {
 	const unsigned disruptive = SWARM_DELAY | SWARM_PARTITION | SWARM_PAUSE | SWARM_CRASH;
-	for (;;) {
-		unsigned half = (unsigned)rng_next(rng);
-		unsigned faults = (half | ((unsigned)rng_next(rng) & disruptive)) & allowed;
-		if ((faults & disruptive) || !(allowed & disruptive))
-			return faults;
-	}
+	unsigned faults = 0;
+	for (size_t i = 0; i < ARRAY_LEN(fault_names); i++)
+		if (swarm_pick(p, fault_names[i], (1u << i) & disruptive ? 4 : 2))
+			faults |= (1u << i) & allowed;
+	return faults & disruptive ? faults : faults | (allowed & disruptive);
 }
 
-static void draw_cluster(struct test *t, struct rng *rng, int forced_nodes)
+static void draw_cluster(const struct play *p, struct test *t)
 {
-	int usual = t->nodes;
-	int drawn = (int)rng_between(rng, least_nodes(t), most_nodes(t));
-	if (rng_below(rng, 2))
-		t->nodes = drawn;
-	if (forced_nodes)
-		t->nodes = forced_nodes;
+	int usual = t->nodes, sizes = most_nodes(t) - least_nodes(t) + 1;
+	int drawn = swarm_pick(p, "nodes", 2 * sizes);
+	if (drawn % 2)
+		t->nodes = least_nodes(t) + drawn / 2;
+	if (is_small(p) && t->nodes > usual)
+		t->nodes = usual;
+	if (p->spec->nodes)
+		t->nodes = p->spec->nodes;
 	if (t->day.node == OWN_NODE && t->day.clients == usual && usual + t->nodes < SKIP_CLIENTS)
 		t->day.clients = t->nodes;
 }
 
-static void draw_workload(struct day *day, struct rng *rng)
+static void draw_workload(const struct play *p, struct day *day, struct rng *rng)
 {
-	bool fewer_clients = rng_below(rng, 4) == 0;
-	day->rate *= log_uniform(rng, 0.25, 2);
-	if (fewer_clients && day->clients > 1 && day->node != OWN_NODE)
+	day->rate *= log_scale(spread_unit(p, rng, "rate", 4), 0.25, is_small(p) ? 1 : 2);
+	if (swarm_one_in(p, "fewer clients", 4) && day->clients > 1 && day->node != OWN_NODE)
 		day->clients = (int)rng_between(rng, 1, day->clients);
 }
 
 static int64_t draw_outage_ms(const struct play *p, struct rng *rng)
 {
 	int64_t most = p->test->swarm.longest_ms ? p->test->swarm.longest_ms : OUTAGE_MOST_MS;
-	if (!play_time_is_exact(p) && most > OUTAGE_REAL_TIME_MS)
-		most = OUTAGE_REAL_TIME_MS;
-	return (int64_t)log_uniform(rng, OUTAGE_LEAST_MS, (double)most);
+	if ((!play_time_is_exact(p) || is_small(p)) && most > OUTAGE_SHORT_MS)
+		most = OUTAGE_SHORT_MS;
+	int64_t ms = (int64_t)log_scale(spread_unit(p, rng, "outage", 7), OUTAGE_LEAST_MS, (double)most);
+	return 3 * ms > most ? most : ms; /* which outlasts more limits on retries, at little cost */
 }
 
 void swarm_draw(struct play *p)
@@ -126,14 +162,14 @@ void swarm_draw(struct play *p)
 	struct test *t = &s->test;
 	struct rng rng;
 	rng_seed(&rng, rng_derive(p->spec->seed, STREAM_SWARM));
-	*t = choose_row(p, &rng);
+	*t = choose_row(p);
 	p->test = t;
-	s->faults = draw_faults(&rng, SWARM_ALL & ~t->swarm.without);
-	s->pace = rng_below(&rng, 2) ? 1 : log_uniform(&rng, 1.0 / 16, 2);
+	s->faults = draw_faults(p, SWARM_ALL & ~t->swarm.without);
+	s->pace = swarm_option(p, "usual pace") ? 1 : log_uniform(&rng, 1.0 / 16, 2);
 	s->outage_ms = draw_outage_ms(p, &rng);
-	draw_cluster(t, &rng, p->spec->nodes);
-	draw_workload(&t->day, &rng);
-	if (!t->network.mean_ns && !t->network.in_order && (s->faults & SWARM_DELAY) && rng_below(&rng, 3) == 0) {
+	draw_cluster(p, t);
+	draw_workload(p, &t->day, &rng);
+	if (!t->network.mean_ns && !t->network.in_order && (s->faults & SWARM_DELAY) && swarm_one_in(p, "latency", 3)) {
 		t->network.dist = LAB_NETWORK.dist;
 		t->network.mean_ns = (int64_t)(log_uniform(&rng, 1, 8) * (double)NS_PER_MS);
 	}
@@ -207,7 +243,7 @@ int64_t swarm_range(const struct play *p, const char *name, int64_t least, int64
 	if (!draws_choices(p))
 		return usual;
 	struct rng rng = named_stream(p, name);
-	switch (rng_below(&rng, 6)) {
+	switch (swarm_pick(p, name, 6)) {
 	case 0: return least;
 	case 1: return most;
 	case 2: {
@@ -218,10 +254,14 @@ int64_t swarm_range(const struct play *p, const char *name, int64_t least, int64
 	}
 }
 
+bool swarm_one_in(const struct play *p, const char *name, int n)
+{
+	return draws_choices(p) && swarm_pick(p, name, n) == 0;
+}
+
 bool swarm_option(const struct play *p, const char *name)
 {
-	struct rng rng = named_stream(p, name);
-	return draws_choices(p) && rng_below(&rng, 2);
+	return swarm_one_in(p, name, 2);
 }
 
 int64_t swarm_recovery_ms(const struct play *p)

@@ -15,7 +15,8 @@
 int swarm_operation(struct play *, struct rng *, const unsigned *weights, int n);
 /* The size of a key or value range, fixed for the run. A swarm seed may take any from `least` to `most`. */
 int64_t swarm_range(const struct play *, const char *name, int64_t least, int64_t usual, int64_t most);
-/* True for half of the swarm seeds, and false in other tests. */
+/* True for one in n swarm seeds, and false in other tests. swarm_option is true for half of them. */
+bool swarm_one_in(const struct play *, const char *name, int n);
 bool swarm_option(const struct play *, const char *name);
 /* What to add to a liveness bound after the faults end, because nodes may have backed off; 0 in other tests. */
 int64_t swarm_recovery_ms(const struct play *);
@@ -26,12 +27,17 @@ int swarm_target(struct play *, int usual);
 
 struct swarm {
 	struct test test;  /* the lab's row, with the values that this seed drew */
+	uint64_t row;      /* which of the test's rows that is */
+	uint64_t turn;     /* how many lower seeds have the same row */
 	unsigned faults;   /* enum swarm_fault */
 	double pace;       /* multiplies the usual duration of a short fault */
 	int64_t outage_ms; /* the duration of the one long fault (storm_clock.h) */
 	struct schedule_run *schedule; /* in the run's arena; nothing was drawn (explored_run.h); or NULL */
 };
 
+/* A number below n. The seeds of one row take all numbers in turn, so that a few seeds leave none out. Choices with
+ * different names are independent. */
+int swarm_pick(const struct play *, const char *name, int n);
 /* True if each seed of this test draws its own configuration. */
 bool test_is_swarm(const struct test *);
 /* One of the test's rows as a test of its own. */
