@@ -29,7 +29,6 @@
 #include "parts/pictures.h"
 #include "parts/raft.h"
 #include "parts/raft_candidates.h"
-#include "parts/write_crash.h"
 #include "phase.h"
 #include "query.h"
 #include "raft_kv_crowd.h"

@@ -7,7 +7,6 @@
 #include "live_setup.h"
 #include "mit_course.h"
 #include "parts/pictures.h"
-#include "parts/write_crash.h"
 #include "query.h"
 #include "raft_steps.h"
 #include "swarm.h"

@@ -7,7 +7,6 @@
 #include "mit_course.h"
 #include "parts/pace.h"
 #include "parts/raft_diagnoses.h"
-#include "parts/write_crash.h"
 #include "query.h"
 #include "situation.h"
 #include "wording.h"

@@ -14,6 +14,11 @@ from serving import eventually
 
 # In 0.11.0, these served only older programs. The changelog gives their upgrade steps.
 REMOVED = {"kit_0_1.h", ".labs.tests.being_checked", ".labs.optional_tests.being_checked"}
+# What earlier labs in C call, and the changelog tells them to delete.
+REMOVED_FROM_KIT = """#include "lab.h"
+void write_crashes_in_storm(struct play *, lane_set, int64_t);
+bool has_write_crashes(struct play *), has_no_write_crashes(struct play *);
+"""
 
 
 class First(LearnerTest):
@@ -204,7 +209,9 @@ class Programs:
         options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL) $(KIT_INCLUDES)",
                       "options", cwd=ROOT).stdout
         if sources:
+            (self.folder / "removed.h").write_text(REMOVED_FROM_KIT)
             run("cc", "-std=c23", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", labs,
+                "-include", self.folder / "removed.h",
                 *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)
         self.compiled.update(texts.values())
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Each seed of `storm` draws its own configuration, within the bounds of its lab."""
+import collections
 import json
 import pathlib
 import subprocess
@@ -14,8 +15,8 @@ def storms(lab, folder):
     """The events of each run of the C reference."""
     subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "node", *(ROOT / "solutions" / lab / "c").glob("*.c"),
                     "-lpthread"], cwd=folder, check=True)
-    subprocess.run([DLAB, "test", lab, "-t", "storm", "--seeds", str(SEEDS), "--keep", "--", "./node"], cwd=folder,
-                   check=True, capture_output=True)
+    subprocess.run([DLAB, "test", lab, "-t", "storm", "--seeds", str(SEEDS), "--keep", "--json", f"{lab}.json",
+                    "--", "./node"], cwd=folder, check=True, capture_output=True)
     for path in pathlib.Path(folder, ".dlab/runs").glob(f"{lab}.*.db"):
         lines = subprocess.check_output([DLAB, "export", path, "--as", "json"], text=True).splitlines()
         yield [json.loads(line) for line in lines]
@@ -47,9 +48,21 @@ def is_asked_on_recovery(run):
     return any((event["dst"], event["t_ns"]) in restarts for event in requests(run))
 
 
+def variants(lab, folder):
+    """Of each seed, in their order; None is the main row."""
+    runs = json.loads(pathlib.Path(folder, f"{lab}.json").read_text())["tests"][0]["runs"]
+    return [run.get("variant", {}).get("id") for run in sorted(runs, key=lambda run: run["seed"])]
+
+
+def has_note(run, words):
+    return any(words in note["text"] for note in of_kind(run, "note"))
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         echo, lamport = list(storms("echo", folder)), list(storms("lamport", folder))
+        rows = variants("lamport", folder)
+    first = [run for run in lamport if int(run[0]["seed"]) <= 5]
     down = [seconds for run in echo + lamport for seconds in downtimes(run)]
     locks = [run for run in lamport if any(event["type"] == "lock" for event in requests(run))]
     checks = {
@@ -59,6 +72,13 @@ def main():
         "outages last from milliseconds to many seconds": min(down) < 0.01 and 5 < max(down) < 62,
         "a long outage adds few requests": max(len(requests(run)) for run in echo) < 500,
         "clients send to a node as it recovers": sum(map(is_asked_on_recovery, echo)) > SEEDS / 8,
+        "every eight seeds have each of four variants once": all(
+            sorted(collections.Counter(rows[start:start + 8]).values()) == [1, 1, 1, 1, 4]
+            for start in range(0, SEEDS, 8)),
+        "small runs come first": max(len(run[0]["nodes"]) for run in first) == 3
+        and max(len(run[0]["nodes"]) for run in lamport) == 5,
+        "nodes crash after a write, although the lab does not ask for it": any(
+            has_note(run, "crashed right after a write") for run in lamport),
         "a variant keeps to its own fault model": locks and not any(of_kind(run, "kill", "drop") for run in locks),
     }
     tally.check_all(checks)

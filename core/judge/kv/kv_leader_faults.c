@@ -1,6 +1,5 @@
 #include "kv_leader_faults.h"
 
-#include "judge/parts/write_crash.h"
 #include "judge/search/redelivery.h"
 
 /* --- a paused leader --- */

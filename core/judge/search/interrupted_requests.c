@@ -3,7 +3,7 @@
  * The work then stays half done, on the node and on those that it still reaches, for up to as long as the others need
  * to replace it. Most of these nodes also restart immediately, and some again once they have acted on what they
  * recovered. Steps are of one kind if they have the same types of input and output, and rare kinds are preferred. */
-#include "judge/play/faults/swarm.h"
+#include "base/log_scale.h"
 #include "strategy.h"
 
 enum { STREAM_INTERRUPTED = 74, STEP_KINDS = 251, CUT_LEAST_MS = 5, CUT_MOST_MS = 700, CRASHES_MOST = 6 };

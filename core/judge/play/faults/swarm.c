@@ -1,7 +1,5 @@
 #include "swarm.h"
 
-#include <math.h>
-
 #include "judge/lab/phase.h"
 #include "judge/play/play.h"
 #include "judge/play/scenario_test.h"
@@ -19,16 +17,6 @@ enum {
 static const char *const fault_names[] = {
 	"loss", "duplication", "reordering", "delay", "partition", "pause", "crash",
 };
-
-static double log_scale(double unit, double least, double most)
-{
-	return least * exp(unit * log(most / least));
-}
-
-double log_uniform(struct rng *rng, double least, double most)
-{
-	return log_scale(rng_unit(rng), least, most);
-}
 
 /* --- the configuration of a seed --- */
 

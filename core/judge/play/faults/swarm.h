@@ -9,6 +9,7 @@
 #ifndef DLAB_SWARM_H
 #define DLAB_SWARM_H
 
+#include "base/log_scale.h"
 #include "judge/lab/lab.h"
 
 /* Picks one of n operations by weight, with one draw from `rng`. A swarm seed turns some of them off. */
@@ -48,7 +49,5 @@ void swarm_draw(struct play *);
 int64_t swarm_extra_limit_ms(const struct play *);
 /* Records the configuration in the trace. */
 void swarm_note(struct play *);
-/* A number from least to most whose logarithm is uniform. */
-double log_uniform(struct rng *, double least, double most);
 
 #endif
