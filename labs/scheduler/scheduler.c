@@ -144,7 +144,8 @@ static void need_room_made(struct play *p)
 					"although other queues can spare enough on one of them",
 				.hint = "may a task preempt if it reaches the guarantee exactly, and a victim's queue fall to exactly "
 					"its own? Does the search for victims count the free memory, "
-					"and go on past a job that cannot be spared?",
+					"and go on past a job that cannot be spared?"
+					IF_RESTART(" Does it preempt also after a restart?"),
 				.lesson_rule = RULE_RECLAIMING, .subject = SUBJECT("job", j->name, 0),
 				.claims = { CLAIM_WRONG(y->decided, "made no room for it") });
 		return;

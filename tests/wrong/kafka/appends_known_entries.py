@@ -1,6 +1,6 @@
 # test: storm  a follower appends a repeated reply to a fetch again
-# next: each once
-# rule: 1 then 31
+# next: -
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,6 +1,6 @@
 # test: storm  a transferred state does not update the clients that the replica already knows
-# next: state transfer replace all
-# rule: 30 then 15
+# next: -
+# rule: 30 then 9, 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,5 @@
 # test: storm  a transfer from an earlier epoch is applied if its sender is awaited again
-# next: in this very epoch
+# next: old message overwrite a newer value
 # rule: 1, 17
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: storm  the new owner of a placed key serves it before its value has arrived
-# next: only once its transfer is applied
+# next: wait for its transfer
 # rule: 17
 import pathlib
 import sys
