@@ -109,8 +109,9 @@ class Tendermint(unittest.TestCase):
         self.assertIn("ran as two processes", done.stderr)
 
     def test_a_hint_names_a_forgery_that_had_a_delayed_effect(self):
-        dlab("test", "tendermint", "-t", "storm", "--seeds", SEEDS, "--no-shrink", "--json", "out.json", "--",
-             sys.executable, ROOT / "tests/wrong/tendermint/trusts_relayed_votes.py", cwd=self.folder, status=None)
+        dlab("test", "tendermint", "-t", "storm", "--seed", 290, "--seeds", 30, "--no-shrink", "--json", "out.json",
+             "--", sys.executable, ROOT / "tests/wrong/tendermint/trusts_relayed_votes.py", cwd=self.folder,
+             status=None)
         runs = json.loads(pathlib.Path(self.folder, "out.json").read_text())["tests"][0]["runs"]
         hints = [str(run["explanation"]["advice"]) for run in runs if run["verdict"] == "failed"]
         self.assertEqual([hint for hint in hints if "verify every signature in a gossip" not in hint], [])
