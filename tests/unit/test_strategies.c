@@ -100,7 +100,8 @@ static void inject(struct play *p, const struct fault *f, bool shrinkable)
 	const struct event *e = tell(s, (struct event){ .kind = EVENT_FAULT, .src = LANE_NONE, .dst = LANE_NONE,
 		.arg = f->kind, .text = arena_copy(&p->arena, buf_as_slice(&text)) });
 	buf_done(&text);
-	bool repairs = f->kind == FAULT_RELEASE || f->kind == FAULT_START || (f->kind == FAULT_LATE && !f->mean_ns);
+	bool repairs = f->kind == FAULT_RELEASE || f->kind == FAULT_START || f->kind == FAULT_UNCUT ||
+		(f->kind == FAULT_LATE && !f->mean_ns);
 	assert_int_equal(shrinkable, !repairs);
 	t->kind[f->kind]++;
 	t->late_requests += f->kind == FAULT_LATE && strcmp(f->type, "vote") == 0 && f->from == lane_bit(N1);
@@ -151,6 +152,7 @@ static struct tally run(const struct strategy *strategy, struct test test, lane_
 		s.teller->ops.now = script_now;
 		s.teller->ops.next = script_next;
 		p->fabric = (struct fabric *)&s;
+		play_note(p, "the storm begins");
 		s.state = strategy->begin(p, &search);
 		for (int64_t ms = 0; ms < 2 * RUN_MS; ms += 5) {
 			tell_step(&s, ms);
@@ -216,7 +218,7 @@ static void test_redelivery_follows_the_fault_model(void **)
 
 static void test_one_type_stalls_for_the_outage(void **)
 {
-	assert_in_range(run(&strategy_stalled_type, without(0), 0, true).stalls, SEEDS / 4, 3 * SEEDS / 4);
+	assert_int_equal(run(&strategy_stalled_type, without(0), 0, true).stalls, SEEDS);
 	assert_int_equal(run(&strategy_stalled_type, without(SWARM_REORDER), 0, true).kind[FAULT_LATE], 0);
 }
 
@@ -237,6 +239,17 @@ static void test_the_second_crash_can_be_a_power_loss(void **)
 	assert_in_range(t.kind[FAULT_POWERLOSS], 1, t.kind[FAULT_KILL]);
 }
 
+static void test_interruptions_are_undone_and_follow_the_fault_model(void **)
+{
+	struct tally t = run(&strategy_interrupted_requests, without(0), lane_bit(N1), true);
+	assert_true(t.kind[FAULT_CUT] > SEEDS);
+	assert_int_equal(t.kind[FAULT_UNCUT], t.kind[FAULT_CUT]);
+	assert_int_equal(t.kind[FAULT_START], t.kind[FAULT_KILL]);
+	assert_true(t.crashed == lane_bit(N1));
+	assert_int_equal(run(&strategy_interrupted_requests, without(0), 0, true).kind[FAULT_KILL], 0);
+	assert_int_equal(run(&strategy_interrupted_requests, without(SWARM_PARTITION), 0, true).kind[FAULT_CUT], 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -248,6 +261,7 @@ int main(void)
 		cmocka_unit_test(test_one_type_stalls_for_the_outage),
 		cmocka_unit_test(test_quick_restarts),
 		cmocka_unit_test(test_the_second_crash_can_be_a_power_loss),
+		cmocka_unit_test(test_interruptions_are_undone_and_follow_the_fault_model),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
