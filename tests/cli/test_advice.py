@@ -123,7 +123,7 @@ class Advice(Case):
 
     def test_a_failure_shows_its_earlier_half(self):
         node = ROOT / "tests/wrong/two-phase-commit/presumes_abort_while_voting.py"
-        said = self.verdict("two-phase-commit/storm", node, options=["--seeds", 1], seed=86,
+        said = self.verdict("two-phase-commit/storm", node, options=["--seeds", 1], seed=34,
                             env={"DLAB_RERUN": "0"}).unwrapped
         self.assertIn("matches the transfer", said)  # with several candidates, it follows none
         number = re.search(r" decide number=(\d+) commit=false ", said)[1]

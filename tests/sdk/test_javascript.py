@@ -223,7 +223,7 @@ class Host(Case):
 
     def test_the_coarse_clock_too(self):
         source = (ROOT / "solutions/unique-ids/javascript/unique-ids.js").read_text()
-        self.check_traces(source + 'import fs from "fs";', "unique-ids", "storm", 12 if SOAK else 2)
+        self.check_traces(source + 'import fs from "fs";', "unique-ids", "storm", 12 if SOAK else 5)
 
     def test_crashes_at_a_write_too(self):
         source = (ROOT / "solutions/lamport/javascript/lamport.js").read_text()
