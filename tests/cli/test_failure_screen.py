@@ -104,7 +104,7 @@ class FailureScreen(Case):
         self.assertNotRegex(screen, "not started|down")
 
     def test_replicas_that_the_grader_plays_are_not_called_paused(self):
-        self.run_node("pbft", "storm", "tests/wrong/pbft/no_checkpoint_after_no_op.py", "--seed", "3")
+        self.run_node("pbft", "storm", "tests/wrong/pbft/no_checkpoint_after_no_op.py", "--seed", "17")
         for keys, label in ("1", "n1 = grader"), ("3", "played by the grader"), ("2/grader\nn", "n1 is played by"):
             screen = self.screen("--keys", keys, size="120x40")
             self.assertIn(label, screen)

@@ -5,8 +5,8 @@ from harness import ROOT, Case, main
 class MissingRefresh(Case):
     def test_kademlia_only_warns(self):
         node = ROOT / "tests/right/kademlia/refreshes_only_at_join.py"
-        said = self.dlab(*"test kademlia -t storm --seed 79 --seeds 3 -- python3".split(), node)
-        self.assertRegex(said.unwrapped, "warning.* seed 80.* refresh")
+        said = self.dlab(*"test kademlia -t storm --seed 29 --seeds 3 -- python3".split(), node)
+        self.assertRegex(said.unwrapped, "warning.* seed 30.* refresh")
 
 
 if __name__ == "__main__":
