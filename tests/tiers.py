@@ -35,7 +35,8 @@ RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_l
                    "builds.sh", "lesson_walk.sh", "test_demo_pace.py", "test_file_systems.py", "test_mit.py",
                    "test_suggested_commands.py", "test_finished_labs.py", "test_bench_target.py",
                    "test_lesson_screen.py")
-SLOW_ELSEWHERE = ("sdk/test_fast_starts.py", "sdk/test_slips.py", "page/test_site.py", "page/test_activities.py")
+SLOW_ELSEWHERE = ("sdk/test_editors.py", "sdk/test_fast_starts.py", "sdk/test_slips.py", "page/test_site.py",
+                  "page/test_activities.py")
 SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
 # Where all labs share a mechanism, these stand for the others.

@@ -144,6 +144,8 @@ bool path_is_archive(const char *path)
 
 bool path_is_source(const char *path)
 {
+	if (slice_ends_with(slice_of(path), ".d.ts")) /* only types, which no node runs */
+		return false;
 	return word_in(path_extension(path), ".py .c .h .go .cc .cpp .cxx .hpp .rs .java .kt .scala .clj .js .mjs .cjs .ts "
 		".mts .cts .rb .cs .fs .ml .hs .erl .ex .exs .lua .pl .php .sh .swift .zig .nim .jl .r .d .dart .rkt .scm "
 		".lisp");

@@ -22,6 +22,17 @@ static const char makefile[] =
 	"\n"
 	".PHONY: all clean\n";
 
+/* Both accept exactly the TypeScript that Node.js can run. */
+static const char jsconfig[] =
+	"{\n  \"compilerOptions\": {\n    \"target\": \"es2022\",\n    \"module\": \"node16\",\n"
+	"    \"allowImportingTsExtensions\": true,\n    \"verbatimModuleSyntax\": true,\n"
+	"    \"erasableSyntaxOnly\": true\n  }\n}\n";
+static const char tsconfig[] =
+	"{\n  \"compilerOptions\": {\n    \"strict\": true,\n    \"noEmit\": true,\n    \"target\": \"esnext\",\n"
+	"    \"module\": \"nodenext\",\n    \"allowJs\": true,\n    \"allowImportingTsExtensions\": true,\n"
+	"    \"verbatimModuleSyntax\": true,\n    \"erasableSyntaxOnly\": true\n  },\n"
+	"  \"exclude\": [\"node_modules\", \"*.old*\"]\n}\n";
+
 /* --- syntax --- */
 
 static_assert(QUIZ_PROBES_MAX == 2000, "the probes' arrays have this size");
@@ -60,7 +71,7 @@ static const struct syntax go_syntax = {
 };
 
 static const struct syntax javascript_syntax = {
-	.endings = ".js .mjs .cjs", .no = "false", .yes = "true",
+	.endings = NODE_SCRIPT_ENDINGS, .no = "false", .yes = "true",
 	.build_ms = 700, .start_ms = 15, .event_us = 70,
 	.probe =
 		"function @(i, fixed, value) {\n"
@@ -116,22 +127,29 @@ static const struct syntax rust_syntax = {
 	{ "rust/dlab.rs", "dlab.rs", false }, { "rust/dlab_json.rs", "dlab_json.rs", false }, \
 	{ "rust/dlab_convert.rs", "dlab_convert.rs", false }, { "rust/dlab_hmac.rs", "dlab_hmac.rs", false }
 
-/* jsconfig.json makes editors treat the folder as one project, and complete names from the SDK's comments. */
-#define IN_JAVASCRIPT(type) \
-	.title = "JavaScript", .ending = ".js", .folder = "javascript", .starter = "%s.js", .template = "start.js.in", \
-	.sdk = { { "javascript/dlab.js", "dlab.js", false } }, .ignored = "/node_modules/\n", \
+#define ON_NODE_JS(type, version, project_file, project) \
+	.folder = "javascript", .sdk = { { "javascript/dlab.js", "dlab.js", false } }, .contracts = "dlab_contracts.d.ts", \
 	.texts = { { "package.json", "{\n  \"private\": true,\n  \"type\": \"" type "\",\n" \
-			"  \"engines\": { \"node\": \">=18\" },\n  \"scripts\": { \"test\": \"dlab test\" }\n}\n" }, \
-		{ "jsconfig.json", "{\n  \"compilerOptions\": { \"target\": \"es2022\", \"module\": \"node16\" }\n}\n" } }, \
+			"  \"engines\": { \"node\": \">=" version "\" },\n  \"scripts\": { \"test\": \"dlab test\" }\n}\n" }, \
+		{ project_file, project } }, .ignored = "/node_modules/\n", \
 	.tools = "node", .syntax = &javascript_syntax, .run = { "node", "%s/%f" }, .first_file = "%s/%f"
 
+/* The project file makes editors treat the folder as one project, and read the SDK's types from its comments. */
+#define IN_JAVASCRIPT(type) \
+	.title = "JavaScript", .ending = ".js", .starter = "%s.js", .template = "start.js.in", \
+	ON_NODE_JS(type, "18", "jsconfig.json", jsconfig)
+
 #define IMPORTS_SDK_MODULE "from \"../dlab|from '../dlab"
+#define NEEDS_SDK_MODULE \
+	.needed = { { "dlab.js", .phrases = IMPORTS_SDK_MODULE }, { "package.json", .phrases = IMPORTS_SDK_MODULE } }
 
 /* Of two rows that need a file of the same name, the first one provides it. */
 static const struct language languages[] = {
 	{ .name = "python", .title = "Python", .template = "start.py.in", IN_PYTHON,
 		.sdk_marker = "\nSDK_VERSION = ", .sdk_predates_marker = true, .runs_references = true,
-		.sdk = { { "python/dlab.py", "dlab.py", false }, { "python/dlab_validate.py", "dlab_validate.py", false } },
+		.sdk = { { "python/dlab.py", "dlab.py", false }, { "python/dlab_validate.py", "dlab_validate.py", false },
+			{ "python/dlab.pyi", "dlab.pyi", true }, { "python/dlab_validate.pyi", "dlab_validate.pyi", true } },
+		.contracts = "dlab_contracts.pyi",
 		.needed = { { "dlab.py", .phrases = "import dlab|from dlab |dlab.Node" },
 			{ "dlab_validate.py", .phrases = "dlab_validate" } } },
 	{ .name = "c", .title = "C", .ending = ".c", .folder = "c", .starter = "%s.c", .template = "start.c.in",
@@ -142,15 +160,16 @@ static const struct language languages[] = {
 			{ "c/dlab_containers.h", "dlab_containers.h", false } },
 		.needed = { C_HEADER("dlab.h"), C_HEADER("dlab_hmac.h"), C_HEADER("dlab_validate.h"),
 			C_HEADER("dlab_containers.h"), { "Makefile", "main", .tool = "make" } },
-		.texts = { { "Makefile", makefile } }, .run = { "bin/%s" },
+		.texts = { { "Makefile", makefile }, { "compile_flags.txt", "-xc\n-std=gnu2x\n-I.\n" } }, .run = { "bin/%s" },
 		.build = { "make", "-s", "bin/%s" }, .first_file = "%s/%f" },
 	{ .name = "go", .title = "Go", .template = "start.go.in", IN_GO,
 		.sdk_marker = "\nconst SDKVersion = ", .sdk_predates_marker = true, .runs_references = true,
 		.sdk = { { "go/dlab.go", "dlab.go", false }, { "go/dlab_validate.go", "dlab_validate.go", false } },
 		.needed = { { "dlab.go", "\"dlab\"", .tool = "go" }, { "go.mod", "package main", .tool = "go" },
 			{ "dlab_validate.go", ".RejectMalformed(", .tool = "go" } } },
-	{ .name = "javascript", .sdk_marker = "\nconst SDK_VERSION = ", IN_JAVASCRIPT("module"),
-		.needed = { { "dlab.js", .phrases = IMPORTS_SDK_MODULE }, { "package.json", .phrases = IMPORTS_SDK_MODULE } } },
+	{ .name = "javascript", .sdk_marker = "\nconst SDK_VERSION = ", IN_JAVASCRIPT("module"), NEEDS_SDK_MODULE },
+	{ .name = "typescript", .title = "TypeScript", .ending = ".ts", .starter = "%s.ts", .template = "start.ts.in",
+		ON_NODE_JS("module", "26", "tsconfig.json", tsconfig), NEEDS_SDK_MODULE },
 	{ .name = "javascript-commonjs", .commonjs = true, IN_JAVASCRIPT("commonjs"),
 		.needed = { { "dlab.js", .phrases = "../dlab" } } },
 	/* With constant identity hash codes, a HashMap has the same order in a reused JVM as in a new one. */

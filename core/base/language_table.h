@@ -52,10 +52,11 @@ struct syntax {
 
 struct language {
 	const char *name, *title, *ending;
-	const char *folder;       /* of its solutions, and under core/sdk/ */
+	const char *folder;       /* under core/sdk/; also the language whose lessons and toolchain it shares */
 	const char *starter;      /* the file that is made from a lab's calls: "%s.py" */
 	const char *template;     /* what it is made from: "start.py.in" */
 	struct sdk_file sdk[16];  /* ended by one without `from` */
+	const char *contracts;    /* the file with the types of all labs' messages, made from NAME.in; or NULL */
 	struct text_file texts[2];
 	/* Words with %s for the lab, %p for its Java package, %f for the starter's main file; ended by NULL. */
 	const char *run[12], *build[8];

@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include "base/compare.h"
+#include "base/file_list.h"
+#include "base/language_table.h"
 
 enum { DUMP_WAIT_MS = 3000, DUMP_BYTES = 64 << 10 };
 
@@ -38,7 +40,7 @@ static int dump_signal(char *const *argv)
 	if (slice_ends_with(program, "/java"))
 		return SIGQUIT;
 	bool is_javascript = slice_ends_with(program, "/node") || slice_ends_with(program, "/nodejs") ||
-		slice_ends_with(program, ".js");
+		word_in(path_extension(argv[0]), NODE_SCRIPT_ENDINGS);
 	return is_javascript ? SIGINT : SIGABRT;
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Workspaces in JavaScript, Java and Rust: starters, reference solutions and grading.
+"""Workspaces in JavaScript, TypeScript, Java and Rust: starters, reference solutions and grading.
 
 These languages are slow to build or to start. Only DLAB_SOAK=1 runs every starter and every test of the solutions, and
 grades a compiled submission to the end.
@@ -20,12 +20,13 @@ QUICK_TESTS = {"echo": ["--seed", "1", "-t", "garbage"], "broadcast": ["--seed",
 
 
 class Language:
-    """The tests that all three languages share."""
+    """The tests that all these languages share."""
     name = sdk = ""
 
     def setUp(self):
-        if self.name not in workspace.installed():
-            self.skipTest(f"{self.name} needs {' and '.join(workspace.TOOLS[self.name])}")
+        toolchain = self.name.replace("typescript", "javascript")
+        if toolchain not in workspace.installed():
+            self.skipTest(f"{self.name} needs {' and '.join(workspace.TOOLS[toolchain])}")
         super().setUp()
         self.work = self.new(self.name)
         self.entries = json.loads((self.work / "dlab.json").read_text())["labs"]
@@ -47,7 +48,8 @@ class Language:
         run = json.loads((self.work / "sockets.json").read_text())["tests"][0]["runs"][0]
         self.assertFalse(run["start_failed"], run)
         everything = {path.parent.name: [] for path in sorted(ROOT.glob(f"solutions/*/{self.name}"))}
-        for lab, tests in (everything if SOAK else QUICK_TESTS).items():
+        quick = {lab: tests for lab, tests in QUICK_TESTS.items() if lab in everything}
+        for lab, tests in (everything if SOAK else quick).items():
             self.solve(lab)
             self.dlab("test", lab, "-j", "1", *tests)
 
@@ -71,6 +73,40 @@ class JavaScript(Language, starters.StarterCase):
         check = "for (const file of process.argv.slice(1)) new vm.SourceTextModule(fs.readFileSync(file, 'utf8'))"
         self.call(self.work, "node", "--experimental-vm-modules", "-e", check, *self.work.glob("*/*.js"))
         return lambda lab: self.entries[lab]["run"]
+
+
+class TypeScript(Language, starters.StarterCase):
+    name, sdk = "typescript", "dlab.js"
+
+    def compile_all(self):
+        """test_editors.py checks the starters' types."""
+        return lambda lab: self.entries[lab]["run"]
+
+    def test_lessons_and_solutions_fall_back_on_javascript(self):
+        lesson = self.dlab("guide", "broadcast", "--raw")
+        self.assertIn("function forward(name: string, value: number)", lesson)
+        self.assertIn('node.timer("collect", 200, collect);', lesson)
+        self.assertIn("Contracts.Echo", self.dlab("solution", "echo", "--anyway", "--raw"))
+        self.assertIn("new dlab.Node()", self.dlab("solution", "broadcast", "--anyway", "--raw"))
+
+    def test_a_verdict_names_a_trap_of_javascript(self):
+        (self.work / "echo/echo.ts").write_text("""import * as dlab from "../dlab.js";
+const node = new dlab.Node<Contracts.Echo>();
+const seen: Set<unknown> = new Set<unknown>();
+node.on("echo", (msg) => {
+  node.reply(msg, { type: "echo_ok", echo: seen.length });
+});
+node.run();
+""")
+        said = " ".join(self.dlab("test", "echo", "-t", "one", status=1).split())
+        self.assertIn("echo.ts:5: the items of a Set or Map", said)
+
+    def test_grading_prefers_compiled_typescript(self):
+        for name in "src/echo.ts", "dist/echo.js":
+            (self.folder / "ada" / name).parent.mkdir(parents=True)
+            (self.folder / "ada" / name).write_text("console.error(1);\n")
+        self.assertIn('["node","echo.js"]', self.dlab("grade", "--labs", "echo", "--box", "none", "--dry-run",
+                                                      "--single", "ada", cwd=self.folder))
 
 
 class Java(Language, starters.StarterCase):

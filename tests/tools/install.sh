@@ -32,6 +32,13 @@ otlp_schema() (
 		tar xzf ./*.tgz package/build/protos && mkdir -p "${schema%/*}" && mv package/build/protos "$schema" &&
 		echo "Fetched the OTLP schema with npm, into $schema."
 )
+# Debian's TypeScript is too old for the workspaces' tsconfig.json, and Debian has no pyright.
+type_checkers() (
+	prefix=$root/build/type-checkers
+	[ ! -x "$prefix/node_modules/.bin/pyright" ] || exit 0
+	npm install --silent --no-save --prefix "$prefix" typescript@7 pyright@1 &&
+		echo "Installed TypeScript and pyright with npm, into $prefix."
+)
 # Debian 13's package also runs on Debian 12. It comes from this system's mirror, and apt's own lists stay unchanged.
 unpack_compose() ( # unpack_compose PREFIX
 	# shellcheck disable=SC2016 # apt expands it
@@ -129,6 +136,7 @@ case $1 in all | lint)
 	want mypy command -v mypy
 	want shellcheck command -v shellcheck
 	want node-typescript command -v tsc
+	type_checkers || echo "npm is missing, or could not install TypeScript and pyright. Their checks will fail."
 	want default-jdk-headless command -v javac
 	want libgoogle-gson-java test -e /usr/share/java/gson.jar
 	want rustc test -x /usr/bin/rustc # the oldest version that the SDK supports, even if a newer one is on PATH
@@ -149,6 +157,7 @@ case $1 in all)
 	want libclang-rt-dev installed '/usr/lib/llvm-14/lib/clang/*/lib/linux/libclang_rt.asan*.a' # a learner's clang
 	want valgrind command -v valgrind
 	want gdb command -v gdb
+	want clangd command -v clangd
 	want cargo test -x /usr/bin/cargo
 	want delve command -v dlv
 	want ruby command -v ruby

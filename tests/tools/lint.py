@@ -21,7 +21,7 @@ FOLDERS = (".ci", "core", "docker", "labs", "solutions", "stages", "tests", "tui
 # Only tests/labs/real_libraries.py installs the libraries that these need, so it lints them.
 ADAPTERS = ROOT / "tests/nodes/libraries"
 LANGUAGES = {".c": "c", ".h": "c", ".py": "python", ".pyi": "python", ".sh": "shell", ".bash": "shell", ".go": "go",
-             ".js": "javascript", ".cjs": "commonjs", ".java": "java", ".rs": "rust"}
+             ".js": "javascript", ".cjs": "commonjs", ".ts": "typescript", ".java": "java", ".rs": "rust"}
 # Whether the types of Node.js are installed depends on where it came from, so its own API stays unchecked.
 NODE_TYPES = """declare module "node:*";
 declare const Buffer: any, console: any, process: any, TextDecoder: any, URL: any, __dirname: string, performance: any;
@@ -101,6 +101,17 @@ def javascript_check(work: Path, programs: list[Path]) -> Check:
                          "node.d.ts", *map(str, [*work.glob("*.js"), *programs])], work)
 
 
+def typescript_check(paths: list[Path], scratch: Path) -> Check:
+    """In a workspace, which has the labs' types. The solutions replace the starters, so that they find each other."""
+    work, build = scratch / "typescript", ROOT / os.environ.get("BUILD", "build")
+    subprocess.run([build / "dlab", "new", work, "--lang", "typescript"], check=True, stdout=subprocess.DEVNULL)
+    for folder in Path().glob("solutions/*/typescript"):
+        shutil.copytree(folder, work / folder.parent.name, dirs_exist_ok=True)
+    for path in (path for path in paths if path.parts[0] != "solutions"):
+        shutil.copytree(path.parent, work / re.sub(r"\W", "_", str(path.parent)), dirs_exist_ok=True)
+    return Check("tsc, TypeScript", [str(ROOT / "build/type-checkers/node_modules/.bin/tsc")], work)
+
+
 def commonjs_check(paths: list[Path], scratch: Path) -> Check:
     (scratch / "node.d.ts").write_text(NODE_TYPES)
     return Check("tsc, CommonJS", ["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
@@ -144,6 +155,8 @@ def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
     yield from map(browser_check, in_browser)
     if commonjs := [path for path in files["commonjs"] if ROOT / "tests" not in path.resolve().parents]:
         yield commonjs_check(commonjs, scratch)
+    if files["typescript"]:
+        yield typescript_check(files["typescript"], scratch)
     for name, check in (("javascript", javascript_check), ("java", java_check), ("rust", rust_check)):
         if files[name]:
             yield check(*stage(files[name], name, scratch))
@@ -165,7 +178,7 @@ def passes(check: Check) -> bool:
 def main() -> int:
     os.chdir(ROOT)
     references = [*Path().glob("solutions/*/python"), *Path().glob("stages/*/*/*/solution/python")]
-    os.environ["MYPYPATH"] = os.pathsep.join(["core/sdk/python", "core/sdk/grader", "core/sdk/server",
+    os.environ["MYPYPATH"] = os.pathsep.join(["core/sdk/python", "core/sdk/grader", "core/sdk/server", "tests/tools/stubs",
                                               *map(str, references)])
     paths = [Path(name) for name in sys.argv[1:]] or new_files()
     for path in paths:

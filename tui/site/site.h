@@ -92,7 +92,7 @@ struct workspace;
 [[nodiscard]] int site_write(const struct site *, const char *folder, struct err *);
 
 /* --- site_code.c: the code spans and code blocks of a page, in each language of the site's switch --- */
-enum { SITE_LANGUAGES = 6, SITE_MARKDOWN_FLAGS = MD_FLAG_TABLES | MD_FLAG_NOHTML };
+enum { SITE_LANGUAGES = 7, SITE_MARKDOWN_FLAGS = MD_FLAG_TABLES | MD_FLAG_NOHTML };
 
 /* Python, in which the lessons are written, is the first. */
 extern const char *const site_languages[SITE_LANGUAGES];

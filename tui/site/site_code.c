@@ -3,7 +3,7 @@
 #include "export/export.h"
 #include "learner/workspace/lesson_language.h"
 
-const char *const site_languages[SITE_LANGUAGES] = { "python", "go", "c", "javascript", "java", "rust" };
+const char *const site_languages[SITE_LANGUAGES] = { "python", "go", "c", "javascript", "typescript", "java", "rust" };
 
 static int ignore_block(MD_BLOCKTYPE, void *, void *)
 {

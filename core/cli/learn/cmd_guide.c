@@ -35,9 +35,10 @@ static int take_language(struct options *x, const char *name)
 {
 	const struct language *named = language_find(name), *here = x->view.language;
 	if (!named && strcmp(name, "all") != 0)
-		return cmd_usage(&cmd_guide, "--lang takes python, c, go, javascript, java, rust or all, not \"%s\"", name);
+		return cmd_usage(&cmd_guide, "--lang takes python, c, go, javascript, typescript, java, rust or all, "
+			"not \"%s\"", name);
 	x->lang = name;
-	x->view.language = here && strcmp(here->folder, name) == 0 ? here : named;
+	x->view.language = here && language_of_solutions(here->name) == named ? here : named;
 	return 0;
 }
 
@@ -356,7 +357,7 @@ static const struct cmd_option options[] = {
 	  .help = "show only the protocol's page: its state, messages, handlers and invariant" },
 	{ .name = "challenge", .help = "leave out the steps, Break its and protocol page (default in a challenge workspace)" },
 	{ .name = "guided", OPTION_FLAG(struct options, guided), .help = "include them" },
-	{ .name = "lang", .value = "LANGUAGE", .choices = "python c go javascript java rust all",
+	{ .name = "lang", .value = "LANGUAGE", .choices = "python c go javascript typescript java rust all",
 	  .help = "show a lesson or the page sdk in this language, instead of the workspace's" },
 	{ .name = "raw", OPTION_FLAG(struct options, raw), .help = "print the Markdown source" },
 	{ 0 },

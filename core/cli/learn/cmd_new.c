@@ -39,8 +39,9 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	(void)ctx;
 	if (strcmp(o->name, "lang") == 0 && !language_find(value))
-		return cmd_usage(&cmd_new, "no starters for \"%s\": choose python, c, go, javascript, java, rust, "
-			"python-threads or goroutines. To use another language, put your own command in dlab.json", value);
+		return cmd_usage(&cmd_new, "no starters for \"%s\": choose python, c, go, javascript, typescript, "
+			"java, rust, python-threads or goroutines. To use another language, put your own command in dlab.json",
+			value);
 	return 0;
 }
 
@@ -178,6 +179,8 @@ static int make_readme(const struct making *m, struct err *e)
 				strstr(f->to, ".mk") ? "build configuration" : "the SDK; its comments are the API reference");
 	for (size_t i = 0; i < ARRAY_LEN(l->texts) && l->texts[i].to; i++)
 		buf_printf(&b, "| `%s` | build configuration |\n", l->texts[i].to);
+	if (l->contracts)
+		buf_printf(&b, "| `%s` | the types of every lab's messages, for your editor |\n", l->contracts);
 	if (l->cargo)
 		buf_str(&b, "| `Cargo.toml` | the Cargo workspace; open this folder in your editor |\n");
 	if (course)
@@ -296,7 +299,7 @@ static int begin_added(struct making *m, const char *language, struct err *e)
 	const char *own = language ? language : json_get_string(m->doc, "language", "python");
 	m->language = language_in_workspace(own, m->dir, m->doc);
 	return m->language ? 0 : cmd_usage(&cmd_new, "dlab.json says \"language\": \"%s\", for which there are no starters; "
-		"pass --lang python, c, go, javascript, java or rust", own);
+		"pass --lang python, c, go, javascript, typescript, java or rust", own);
 }
 
 /* As a shell reads it. */
@@ -415,9 +418,10 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "lang", .letter = 'l', .value = "LANGUAGE",
-	  .choices = "python c go javascript java rust python-threads goroutines rust-make",
+	  .choices = "python c go javascript typescript java rust python-threads goroutines rust-make",
 	  OPTION_TEXT(struct options, language),
-	  .help = "python (default), c, go, javascript, java or rust; python-threads and goroutines use no SDK; "
+	  .help = "python (default), c, go, javascript, typescript, java or rust; "
+		"python-threads and goroutines use no SDK; "
 		"javascript-commonjs uses require, and rust-make needs no Cargo. "
 		"With --add, the default is the workspace's language" },
 	{ .name = "course", .value = "DIR", .choices = "@folders", OPTION_TEXT(struct options, course),

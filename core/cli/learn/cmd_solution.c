@@ -22,8 +22,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
 	if (strcmp(o->name, "lang") == 0 && !(x->language = language_find(value)))
-		return cmd_usage(&cmd_solution, "no solutions in \"%s\": choose python, c, go, javascript, java or rust",
-			value);
+		return cmd_usage(&cmd_solution, "no solutions in \"%s\": choose python, c, go, javascript, typescript, "
+			"java or rust", value);
 	return 0;
 }
 
@@ -60,7 +60,7 @@ static bool is_earned(const struct workspace *w, const struct lab *lab, const st
 /* In the language of the workspace, if there is one; else in another. */
 static bool find(struct reference *r, const char *home, const struct lab *lab, const struct language *wanted)
 {
-	if (wanted && reference_find(r, home, lab, wanted))
+	if (wanted && (reference_find(r, home, lab, wanted) || reference_find(r, home, lab, language_find(wanted->folder))))
 		return true;
 	for (size_t i = 0; reference_language_at(i); i++)
 		if (reference_find(r, home, lab, reference_language_at(i)))
@@ -211,7 +211,7 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "anyway", OPTION_FLAG(struct options, anyway), .help = "show it even if you have not passed every test" },
-	{ .name = "lang", .value = "LANGUAGE", .choices = "python c go javascript java rust",
+	{ .name = "lang", .value = "LANGUAGE", .choices = "python c go javascript typescript java rust",
 	  .help = "language (default: the workspace's)" },
 	{ .name = "raw", OPTION_FLAG(struct options, raw),
 	  .help = "print the source files or the patch without formatting" },

@@ -166,9 +166,18 @@ static const char *owning_folder(struct intake *in, const char *path)
 	return path_name(in_package ? path_parent(&in->arena, folder) : folder);
 }
 
+/* TypeScript that was compiled may use syntax that Node.js cannot run, so its JavaScript is the program. */
+static bool is_script(struct intake *in, const char *path)
+{
+	const char *name = path_name(path), *extension = path_extension(path);
+	if (word_in(extension, ".ts"))
+		return !intake_find(in, arena_printf(&in->arena, "%.*s.js", (int)(strlen(name) - strlen(extension)), name));
+	return word_in(extension, ".py .js .rb");
+}
+
 static enum likelihood likelihood_of(struct intake *in, const char *path)
 {
-	if (!path_is_own_source(path) || !(word_in(path_extension(path), ".py .js .rb") || starter_kit_language(in, path)))
+	if (!path_is_own_source(path) || !(is_script(in, path) || starter_kit_language(in, path)))
 		return UNRELATED;
 	const char *name = path_name(path), *folder = owning_folder(in, path);
 	bool is_main = locate_is_named(name, "main"), in_folder = locate_is_named(folder, in->lab);
@@ -276,7 +285,7 @@ static int infer_script_entry(struct intake *in, const char *file, json_t **entr
 	const char *interpreter = "ruby";
 	if (word_in(path_extension(file), ".py"))
 		interpreter = "python3";
-	if (word_in(path_extension(file), ".js"))
+	if (word_in(path_extension(file), ".js .ts"))
 		interpreter = "node";
 	bool must_move = !strchr(file, '/') && starter_kit_needs_parent(in, file);
 	*entry = json_pack("{s:[s, s]}", "run", interpreter, must_move ? path_join(&in->arena, in->lab, file) : file);

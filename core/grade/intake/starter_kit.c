@@ -78,7 +78,7 @@ const char *starter_kit_language(struct intake *in, const char *file)
 
 bool starter_kit_needs_parent(struct intake *in, const char *file)
 {
-	return word_in(path_extension(file), ".js") && intake_file_mentions(in, file, "../dlab");
+	return word_in(path_extension(file), ".js .ts") && intake_file_mentions(in, file, "../dlab");
 }
 
 /* `phrases` are separated by "|". */

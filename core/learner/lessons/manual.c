@@ -12,8 +12,8 @@
 
 const struct manual_group manual_groups[] = {
 	{ "Learn", "new",
-	  TOPICS("workspace", "install", "testing", "sdk", "go", "java", "javascript", "rust", "protocol", "bench",
-		"quiz", "capstone", "serving", "data", "glossary", "systems") },
+	  TOPICS("workspace", "install", "testing", "sdk", "go", "java", "javascript", "typescript", "rust",
+		"protocol", "bench", "quiz", "capstone", "serving", "data", "glossary", "systems") },
 	{ "Debug", "replay",
 	  TOPICS("debugging", "troubleshooting", "dashboard", "live", "pictures", "faults", "fault-models", "limits",
 		"reports", "fast-starts") },

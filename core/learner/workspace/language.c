@@ -44,8 +44,8 @@ const struct language *language_in_workspace(const char *name, const char *root,
 
 const struct language *language_of_solutions(const char *name)
 {
-	const struct language *l = language_find(name);
-	return l ? language_find(l->folder) : NULL;
+	const struct language *l = language_find(name), *base = l ? language_find(l->folder) : NULL;
+	return base && strcmp(base->ending, l->ending) != 0 ? l : base;
 }
 
 char *language_fill(const char *pattern, const char *lab, const char *file)
@@ -155,8 +155,7 @@ static int write_starter(const char *home, const struct language *l, const struc
 	bool challenge, const char *to, struct err *e)
 {
 	struct buf remarks = BUF_EMPTY, translated = BUF_EMPTY, snippets = BUF_EMPTY, text = BUF_EMPTY;
-	struct starter s = { .lab = lab, .language = l->folder, .template = l->template, .home = home,
-		.challenge = challenge };
+	struct starter s = { .lab = lab, .language = l, .home = home, .challenge = challenge };
 	char *says = xasprintf("%s/start.txt", folder), *name = language_fill(l->starter, lab->id, "");
 	char *path = xasprintf("%s/%s", to, name), *snippets_path = xasprintf("%s/snippets.md", folder);
 	int rc = file_exists(says) ? file_read(says, REMARKS_MAX, &remarks, e) : 0;
@@ -185,7 +184,8 @@ int starter_make(const char *home, const struct language *l, const struct lab *l
 {
 	challenge |= course_requires_challenge(lab, SLICE_NONE);
 	char *folder = catalogue_folder(home, lab->id);
-	const char *own = lab->calls && !l->makefile && !l->commonjs ? l->name : l->folder; /* raw sockets need no SDK */
+	bool is_plain = !lab->calls || l->makefile || l->commonjs; /* raw sockets need no SDK */
+	const char *own = is_plain ? language_of_solutions(l->name)->name : l->name;
 	char *start = xasprintf("%s/start/%s", folder ? folder : "", own);
 	char *sources = l->sources ? xasprintf("%s/%s", to, l->sources) : xstrdup(to);
 	bool has_calls = lab->kind == LAB_LINES && lab->calls;

@@ -34,8 +34,7 @@ char *starter_file(const char *folder, const struct language *, const char *lab)
 
 struct starter {
 	const struct lab *lab;
-	const char *language;  /* its folder under core/sdk/ */
-	const char *template;  /* the file beside its SDK */
+	const struct language *language;
 	const char *home;      /* dlab's own files */
 	struct slice remarks;  /* start.txt, or nothing */
 	const char *snippets;  /* snippets.md, or "" */
@@ -44,6 +43,8 @@ struct starter {
 
 /* Adds the text of the file. */
 int starter_write(const struct starter *, struct buf *, struct err *);
+/* Adds the text of the language's file `contracts`, which gives editors the types of every known lab's messages. */
+[[nodiscard]] int contracts_write(const char *home, const struct language *, struct buf *, struct err *);
 
 /* --- commonjs.c: JavaScript workspaces that use CommonJS. The SDK and the starters are ES modules, and are converted
  * as they are copied into such a workspace --- */

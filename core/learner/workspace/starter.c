@@ -7,6 +7,7 @@
 #include "base/compare.h"
 #include "base/files.h"
 #include "judge/lab/calls.h"
+#include "judge/lab/registry.h"
 #include "lesson_language.h"
 #include "template.h"
 
@@ -18,11 +19,14 @@ enum kind { ANY, INT, TEXT, BOOL, LIST, OBJECT, KINDS };
 static const char letters[] = "aitb[{";
 
 /* How a language reads a key of a request, and writes one of an answer: a row for each key. @KEY@ is its name, @NAME@ a
- * variable, @FIELD@ a field, @TYPE@ a type of Go. The row of ANY stands in for those that are missing. Tabs are between
+ * variable, @FIELD@ a field, @TYPE@ its type. The row of ANY stands in for those that are missing. Tabs are between
  * cells, which get aligned. */
 struct dialect {
 	const char *language;
 	const char *asked[KINDS], *answered[KINDS];
+	const char *types[KINDS];    /* @ITEM@ is the type of the elements */
+	const char *declared[KINDS]; /* in the file of contracts. @OPTIONAL@ marks a key that may be missing */
+	const char *optional;
 	const char *between_asked, *between_answered;
 	const char *reserved; /* names that a variable cannot have, each between spaces */
 	bool strict;          /* its typed accessors fail on a missing key, so an optional one is read as ANY */
@@ -34,6 +38,8 @@ static const struct dialect dialects[] = {
 	{
 		.language = "python", .between_asked = ", ", .between_answered = "", .reserved = "",
 		.asked = { [ANY] = "\"@KEY@\"" },
+		.types = { "Any", "int", "str", "bool", "list[@ITEM@]", "dict[str, @ITEM@]" },
+		.declared = { "\"@KEY@\": @OPTIONAL@Required[@TYPE@]," }, .optional = "Not",
 		.answered = {
 			[ANY] = ", \"@KEY@\": 0", [TEXT] = ", \"@KEY@\": \"\"", [BOOL] = ", \"@KEY@\": False",
 			[LIST] = ", \"@KEY@\": []", [OBJECT] = ", \"@KEY@\": {}",
@@ -59,6 +65,7 @@ static const struct dialect dialects[] = {
 	}, {
 		.language = "go", .between_asked = "\n", .between_answered = "", .reserved = "", .tabs = true,
 		.asked = { [ANY] = "@FIELD@\t@TYPE@\t`json:\"@KEY@\"`" },
+		.types = { "json.RawMessage", "int64", "string", "bool", "[]@ITEM@", "map[string]@ITEM@" },
 		.answered = {
 			[ANY] = ", \"@KEY@\": 0", [TEXT] = ", \"@KEY@\": \"\"", [BOOL] = ", \"@KEY@\": false",
 			[LIST] = ", \"@KEY@\": @TYPE@{}", [OBJECT] = ", \"@KEY@\": @TYPE@{}",
@@ -69,6 +76,8 @@ static const struct dialect dialects[] = {
 			"false finally for function if import in instanceof interface let msg new node null package private "
 			"public return static super switch this throw true try typeof var void while with yield ",
 		.asked = { [ANY] = "const @NAME@ = msg.body@MEMBER@;" },
+		.types = { "any", "number", "string", "boolean", "@ITEM@[]", "Record<string, @ITEM@>" },
+		.declared = { "@LABEL@@OPTIONAL@: @TYPE@;" }, .optional = "?",
 		.answered = {
 			[ANY] = ", @LABEL@: 0", [TEXT] = ", @LABEL@: \"\"", [BOOL] = ", @LABEL@: false",
 			[LIST] = ", @LABEL@: []", [OBJECT] = ", @LABEL@: {}",
@@ -110,10 +119,10 @@ static const struct dialect dialects[] = {
 	},
 };
 
-static const struct dialect *dialect_of(const char *language)
+static const struct dialect *dialect_of(const struct language *l)
 {
 	const struct dialect *d = dialects;
-	while (strcmp(d->language, language) != 0)
+	while (strcmp(d->language, l->folder) != 0)
 		d++;
 	return d;
 }
@@ -156,17 +165,18 @@ static const char *field(struct arena *a, struct slice key)
 	return name;
 }
 
-static const char *go_type(struct arena *a, struct slice type)
+static enum kind kind_of(struct slice type)
 {
-	struct slice inner = { type.s + 1, type.n - 2 };
-	switch (*type.s) {
-	case 'i': return "int64";
-	case 't': return "string";
-	case 'b': return "bool";
-	case '[': return arena_printf(a, "[]%s", go_type(a, inner));
-	case '{': return arena_printf(a, "map[string]%s", go_type(a, inner));
-	default: return "json.RawMessage";
-	}
+	return (enum kind)(strchr(letters, *type.s) - letters);
+}
+
+static const char *type_name(struct arena *a, const struct dialect *d, struct slice type)
+{
+	const char *form = d->types[kind_of(type)], *item = form ? strstr(form, "@ITEM@") : NULL;
+	if (!item)
+		return form;
+	const char *inner = type_name(a, d, (struct slice){ type.s + 1, type.n - 2 });
+	return arena_printf(a, "%.*s%s%s", (int)(item - form), form, inner, item + strlen("@ITEM@"));
 }
 
 /* --- keys --- */
@@ -200,7 +210,7 @@ static const char *align(struct arena *a, const char *rows)
 static char *row_of(struct arena *a, const struct dialect *d, const char *const *row, const struct call_key *key)
 {
 	bool untyped = d->strict && key->may_lack && row == d->asked;
-	size_t kind = untyped ? ANY : (size_t)(strchr(letters, *key->type.s) - letters);
+	enum kind kind = untyped ? ANY : kind_of(key->type);
 	const char *name = arena_printf(a, "%.*s", SLICE_ARG(key->name));
 	const char *local = variable(a, key->name, d->reserved);
 	bool quoted = strchr(name, '-');
@@ -210,7 +220,8 @@ static char *row_of(struct arena *a, const struct dialect *d, const char *const 
 		{ .name = "MEMBER", .value = quoted ? arena_printf(a, "[\"%s\"]", name) : arena_printf(a, ".%s", name) },
 		{ .name = "NAME", .value = d->camel_case ? camel_case(a, local) : local },
 		{ .name = "FIELD", .value = field(a, key->name) },
-		{ .name = "TYPE", .value = go_type(a, key->type) },
+		{ .name = "TYPE", .value = type_name(a, d, key->type) },
+		{ .name = "OPTIONAL", .value = key->may_lack ? d->optional : "" },
 		{ 0 },
 	};
 	return template_line(row[kind] ? row[kind] : row[ANY], blanks);
@@ -333,8 +344,8 @@ static const struct blank *const *only_if(bool wanted)
 
 static const struct blank *call_blanks(struct arena *a, const struct starter *s, const struct call *c)
 {
-	const char *const unused_row[KINDS] = { strcmp(s->language, "rust") == 0 ? ", &@NAME@" : ", (void)@NAME@" };
 	const struct dialect *d = dialect_of(s->language);
+	const char *const unused_row[KINDS] = { strcmp(d->language, "rust") == 0 ? ", &@NAME@" : ", (void)@NAME@" };
 	const char *asked = rows_of(a, d, c->ask, d->asked, d->between_asked);
 	const char *fields = fields_to_validate(a, s, c);
 	const char *answered = rows_of(a, d, c->answer, d->answered, d->between_answered);
@@ -354,6 +365,8 @@ static const struct blank *call_blanks(struct arena *a, const struct starter *s,
 		{ .name = "UNUSED", .value = asked ? rows_of(a, d, c->ask, unused_row, "") : "" },
 		{ .name = "ANSWERED", .value = answered },
 		{ .name = "INLINE", .value = answered ? answered : "" },
+		{ .name = "ASK_TYPES", .value = d->optional ? rows_of(a, d, c->ask, d->declared, "\n") : NULL },
+		{ .name = "ANSWER_TYPES", .value = d->optional ? rows_of(a, d, c->answer, d->declared, "\n") : NULL },
 		{ 0 },
 	};
 	return memcpy(arena_alloc(a, sizeof blanks), blanks, sizeof blanks);
@@ -377,7 +390,7 @@ static bool asks_any(const struct lab *lab)
 /* Splits the code that the lab gives into its imports (NULL: none) and a table for each other line. */
 static const struct blank *const *given_lines(struct arena *a, const struct starter *s, const char **imports)
 {
-	char *code = arena_printf(a, "%s", translation_for_starter(a, s->snippets, language_find(s->language)));
+	char *code = arena_printf(a, "%s", translation_for_starter(a, s->snippets, s->language));
 	const struct blank **lines = arena_zero(a, (strlen(code) + 1) * sizeof *lines);
 	*imports = NULL;
 	for (size_t n = 0; code && *code;) {
@@ -406,7 +419,7 @@ static const char *go_imports(struct arena *a, const struct lab *lab, const char
 	return *list ? arena_printf(a, "(\n%s\n\t\"dlab\"\n)", list) : "\"dlab\"";
 }
 
-static void fill(struct arena *a, const struct starter *s, struct slice template, struct buf *out)
+static const struct blank *lab_blanks(struct arena *a, const struct starter *s)
 {
 	size_t n = 0;
 	while (s->lab->calls[n].ask)
@@ -425,6 +438,7 @@ static void fill(struct arena *a, const struct starter *s, struct slice template
 	const struct blank blanks[] = {
 		{ .name = "LAB", .value = s->lab->id },
 		{ .name = "PACKAGE", .value = package },
+		{ .name = "CONTRACT", .value = field(a, slice_of(s->lab->id)) },
 		{ .name = "TITLE", .value = s->lab->title },
 		{ .name = "REMARKS", .value = remarks_on(a, s, NULL) },
 		{ .name = "IMPORTS", .value = go_imports(a, s->lab, imports) },
@@ -435,20 +449,40 @@ static void fill(struct arena *a, const struct starter *s, struct slice template
 		{ .name = "CALLS", .each = calls },
 		{ 0 },
 	};
-	template_fill(out, template, blanks);
+	return memcpy(arena_alloc(a, sizeof blanks), blanks, sizeof blanks);
+}
+
+/* Fills in a template that lies beside the SDK, and frees the arena. */
+static int fill(struct arena *a, const struct starter *s, const char *name, const struct blank *blanks, struct buf *out,
+	struct err *e)
+{
+	struct buf template = BUF_EMPTY;
+	int rc = file_read(arena_printf(a, "%s/core/sdk/%s/%s", s->home, s->language->folder, name), TEMPLATE_MAX,
+		&template, e);
+	if (rc == 0)
+		template_fill(out, buf_as_slice(&template), blanks);
+	buf_done(&template);
+	arena_done(a);
+	return rc;
 }
 
 int starter_write(const struct starter *s, struct buf *out, struct err *e)
 {
-	struct buf template = BUF_EMPTY;
-	struct arena a;
-	char *path = xasprintf("%s/core/sdk/%s/%s", s->home, s->language, s->template);
-	int rc = file_read(path, TEMPLATE_MAX, &template, e);
-	arena_init(&a);
-	if (rc == 0)
-		fill(&a, s, buf_as_slice(&template), out);
-	arena_done(&a);
-	free(path);
-	buf_done(&template);
-	return rc;
+	struct arena a = { 0 };
+	return fill(&a, s, s->language->template, lab_blanks(&a, s), out, e);
+}
+
+int contracts_write(const char *home, const struct language *l, struct buf *out, struct err *e)
+{
+	struct arena a = { 0 };
+	struct starter s = { .language = l, .home = home, .snippets = "" };
+	size_t n = 0;
+	while (registry_known()[n])
+		n++;
+	const struct blank **labs = arena_zero(&a, (n + 1) * sizeof *labs), **next = labs;
+	for (size_t i = 0; (s.lab = registry_known()[i]); i++)
+		if (s.lab->kind == LAB_LINES && s.lab->calls)
+			*next++ = lab_blanks(&a, &s);
+	const struct blank blanks[] = { { .name = "LABS", .each = labs }, { 0 } };
+	return fill(&a, &s, arena_printf(&a, "%s.in", l->contracts), blanks, out, e);
 }

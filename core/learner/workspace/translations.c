@@ -16,7 +16,7 @@ struct match {
 
 void translations_init(struct translations *t, const struct language *language)
 {
-	*t = (struct translations){ .language = language_find(language->folder) };
+	*t = (struct translations){ .language = language };
 	arena_init(&t->arena);
 }
 
@@ -44,6 +44,12 @@ const struct language *translation_row_language(struct slice line)
 			return language;
 	}
 	return NULL;
+}
+
+/* TypeScript takes JavaScript's code, unless a block of its own comes first. */
+static bool serves(const struct language *written_in, const struct language *l)
+{
+	return written_in && (written_in == l || strcmp(written_in->name, l->folder) == 0);
 }
 
 /* Reads the fence or row at *text, and advances past it. NULL if the line starts neither. */
@@ -78,7 +84,7 @@ void translations_add(struct translations *t, struct slice file, bool defines_na
 		const struct language *language = read_code(&t->arena, &text, &code, &block);
 		if (language && language == language_find("python"))
 			python = code;
-		if (language != t->language || !python || !code)
+		if (!serves(language, t->language) || !python || !code)
 			continue;
 		struct translation *entry = arena_alloc(&t->arena, sizeof *entry);
 		*entry = (struct translation){ python, code, block, defines_names, NULL };
@@ -92,7 +98,7 @@ const char *translation_for_starter(struct arena *a, const char *text, const str
 	const char *section = strstr(text, "## In the starter\n"), *code = NULL;
 	bool block;
 	for (text = section ? strchr(section, '\n') : ""; *text && *text != '#';)
-		if (read_code(a, &text, &code, &block) == language && block)
+		if (serves(read_code(a, &text, &code, &block), language) && block)
 			return code;
 	return "";
 }

@@ -68,6 +68,17 @@ int workspace_write(const char *folder, const json_t *doc, struct err *e)
 	return rc;
 }
 
+/* Unlike the SDK's files, this one is replaced, because a new starter needs the types of its lab. */
+static int update_contracts(const char *home, const struct language *language, const char *folder, struct err *e)
+{
+	struct buf text = BUF_EMPTY;
+	char *path = xasprintf("%s/%s", folder, language->contracts);
+	int rc = contracts_write(home, language, &text, e) == 0 ? file_replace(path, buf_as_slice(&text), e) : -1;
+	free(path);
+	buf_done(&text);
+	return rc;
+}
+
 int workspace_copy_sdk(const char *home, const struct language *language, const char *folder, struct err *e)
 {
 	int rc = 0;
@@ -81,7 +92,7 @@ int workspace_copy_sdk(const char *home, const struct language *language, const 
 		free(from);
 		free(to);
 	}
-	return rc;
+	return rc == 0 && language->contracts ? update_contracts(home, language, folder, e) : rc;
 }
 
 bool workspace_has_lab(const struct workspace *w, const struct lab *lab)

@@ -24,7 +24,7 @@ bool workspace_lacks_program(const char *folder, const struct language *, const 
 [[nodiscard]]
 int workspace_register_lab(const char *root, const struct language *, const struct lab *, const json_t *entry,
 	struct err *);
-/* Copies the SDK files that the folder lacks. `home` is dlab_home(). */
+/* Copies the SDK files that the folder lacks, and updates the types of the labs' messages. `home` is dlab_home(). */
 [[nodiscard]] int workspace_copy_sdk(const char *home, const struct language *, const char *folder, struct err *);
 /* Writes the folder's dlab.json, with a line for each lab. */
 [[nodiscard]] int workspace_write(const char *folder, const json_t *doc, struct err *);

@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "base/file_list.h"
 #include "base/files.h"
+#include "base/language_table.h"
 
 enum { SOURCE_BYTES_MAX = 256 << 10, FILES_MAX = 8, LINES_MAX = 1024, LINE_BYTES_MAX = 400 };
 enum { NAMES_MAX = 32, NAME_BYTES_MAX = 40 };
@@ -144,6 +146,8 @@ static char *search_file(const struct run_spec *spec, bool has_waited, const cha
 	struct buf code = BUF_EMPTY;
 	char *slip = NULL;
 	const char *suffix = strrchr(file, '.'), *slash = strrchr(file, '/');
+	if (suffix && word_in(suffix, NODE_SCRIPT_ENDINGS))
+		suffix = ".js";
 	source_file_read(&code, spec->cwd, file);
 	for (const struct source_trap *x = source_traps; suffix && !slip && x->suffix; x++) {
 		bool applies = strcmp(suffix, x->suffix) == 0 && (has_waited || !x->needs_wait);

@@ -12,8 +12,8 @@
 #define C_EQUALS "== and != compare the addresses of strings, not their text. Use strcmp"
 #define JAVA_STRING "\\.(src|dest|type|asString)\\(\\)"
 #define JAVA_EQUALS "== and != compare the identity of Java's strings, not their text. Use equals"
-#define JS_ARRAY "(const|let|var) (" NAME ") = \\[.*\\];?$"
-#define JS_COLLECTION "(const|let|var) (" NAME ") = new (Set|Map)\\("
+#define JS_ARRAY "(const|let|var) (" NAME ")(: [^=]+)? = \\[.*\\];?$"
+#define JS_COLLECTION "(const|let|var) (" NAME ")(: [^=]+)? = new (Set|Map)[(<]"
 #define REAL_CLOCK(now) "this reads the machine's clock, which does not follow simulated time. Use " now
 #define BEFORE_INIT "main runs before init arrives, so the node's name and the list of nodes are still empty here. " \
 	"Read them in a handler"

@@ -1,4 +1,4 @@
-// dlab.js - the SDK for nodes in JavaScript. It needs only Node.js 18 or newer.
+// dlab.js - the SDK for nodes in JavaScript and TypeScript. It needs only Node.js 18 or newer.
 //
 // A node is a process that reads one JSON message per line and writes one per line:
 //
@@ -38,7 +38,27 @@ const TIMEOUTS_TIMER = "sleep or setTimeout"; // all of them share one of dlab's
 const real = { setTimeout, clearTimeout, setImmediate }; // Node.js's own
 
 /** @typedef {Record<string, any>} Body */
-/** @typedef {{ src: string, dest: string, body: Body }} Message */
+/** @typedef {{ type: "error", code: number, text?: string, [key: string]: any }} ErrorBody */
+/**
+ * A message with the body B. If it is a request, R is the body of its reply; `replyType` is never set.
+ * @template [B=Body]
+ * @template [R=Body]
+ * @typedef {{ src: string, dest: string, body: B, replyType?: R }} Message
+ */
+/**
+ * The message of type T in the contract C. A type that C does not declare can have any fields.
+ * @template C, T
+ * @typedef {T extends keyof C ? Extract<C[T], Message<any, any>> : Message} Declared
+ */
+/**
+ * What the SDK can send in place of a T.
+ * @template T
+ * @typedef {T extends number ? T | bigint
+ *   : T extends (infer Item)[] ? readonly Sendable<Item>[] | ReadonlySet<Sendable<Item>>
+ *   : T extends object ? { [K in keyof T]: Sendable<T[K]> }
+ *     | (string extends keyof T ? ReadonlyMap<unknown, Sendable<T[keyof T]>> : never)
+ *   : T} Sendable
+ */
 /** @typedef {(msg: Message) => unknown} Handler */
 /**
  * One cell of the dashboard's cluster table, which has one row per node.
@@ -49,6 +69,7 @@ const real = { setTimeout, clearTimeout, setImmediate }; // Node.js's own
  * @property {boolean} [settled] marks the value as final
  */
 
+/** @template [C={}] the contract: a Message for each type of request, such as Contracts.Raft */
 class Node {
   /** This node's name. It is set when "init" arrives. */
   id = "";
@@ -59,7 +80,7 @@ class Node {
   /** @type {string | undefined} A folder that survives a crash. */
   dataDir = process.env.DLAB_DATA_DIR;
 
-  /** @type {Map<string, Handler>} */
+  /** @type {Map<string, (msg: any) => unknown>} */
   #handlers = new Map();
   /** @type {Map<string, { due: number, handler: () => unknown }>} */
   #timers = new Map();
@@ -92,8 +113,9 @@ class Node {
   /**
    * Sets the handler for messages of a type. A handler of "init" runs after the SDK's own setup. Use it to load()
    * state after a restart.
-   * @param {string} type
-   * @param {Handler} handler
+   * @template {(keyof C & string) | (string & {})} T
+   * @param {T} type
+   * @param {(msg: Declared<C, T>) => unknown} handler
    */
   on(type, handler) {
     if (handler !== null) checkCallback("on(type, handler)", handler);
@@ -117,8 +139,9 @@ class Node {
 
   /**
    * Like send, but sets in_reply_to to the request's msg_id.
-   * @param {Message} msg
-   * @param {Body} body
+   * @template {Message<any, any>} M
+   * @param {M} msg
+   * @param {Sendable<NonNullable<M["replyType"]>> | ErrorBody} body
    */
   reply(msg, body) {
     if (!isObject(msg?.body)) throw new TypeError("reply needs the whole request first, with its src and body");
@@ -150,9 +173,10 @@ class Node {
   /**
    * Sends a request. The promise resolves to the reply, or after the timeout to a message with the body
    * { type: "error", code: 0, text: "timeout" }. A request that timed out may still have been executed.
+   * @template {string} T
    * @param {string} dest
-   * @param {Body} body
-   * @returns {Promise<Message>}
+   * @param {{ type?: T } & Declared<C, T>["body"]} body
+   * @returns {Promise<T extends keyof C ? Message<NonNullable<Declared<C, T>["replyType"]> | ErrorBody> : Message>}
    */
   rpc(dest, body, timeoutMs = 1000) {
     if (typeof timeoutMs === "function") {

@@ -1,12 +1,33 @@
 """Type stubs for dlab.py."""
-from typing import Any, Callable, Iterable, Mapping, Optional, Sequence, TypeVar, Union, overload
+from typing import Any, Callable, Generic, Iterable, Literal, Mapping, Optional, Sequence, TypeVar, Union, overload
+
+from typing_extensions import NotRequired, TypedDict
+
+from dlab_contracts import *  # noqa: F401, F403
 
 _Message = dict[str, Any]
 _Body = Mapping[str, Any]
-_Handler = Callable[[_Message], object]
+_Handler = Callable[[Any], object]
 _H = TypeVar("_H", bound=_Handler)
+_B = TypeVar("_B")
+_R = TypeVar("_R")
 
 SDK_VERSION: int
+
+
+class Request(TypedDict, Generic[_B, _R]):
+    """A message with the body _B, whose reply has the body _R. It exists only for type checkers, so quote it."""
+    src: str
+    dest: str
+    body: _B
+    reply_type: NotRequired[_R]  # never set
+
+
+class Error(TypedDict):
+    type: Literal["error"]
+    code: int
+    text: NotRequired[str]
+    leader: NotRequired[Optional[str]]
 
 
 class Node:
@@ -21,8 +42,11 @@ class Node:
     @overload
     def on(self, type: str, handler: _Handler) -> None: ...
     def send(self, dest: str, body: _Body) -> None: ...
+    @overload
     def reply(self, msg: _Message, body: _Body) -> None: ...
-    def reply_error(self, msg: _Message, code: int, text: str) -> None: ...
+    @overload
+    def reply(self, msg: Request[Any, _R], body: Union[_R, Error]) -> None: ...
+    def reply_error(self, msg: _Body, code: int, text: str) -> None: ...
     def rpc(self, dest: str, body: _Body, on_answer: _Handler, timeout_ms: float = 1000) -> None: ...
     def now(self) -> int: ...
     def wall(self) -> int: ...

@@ -4,6 +4,7 @@
 
 import * as dlab from "../dlab.js";
 
+/** @type {dlab.Node<Contracts.ExactlyOnce>} */
 const node = new dlab.Node();
 let value = 0; // for now, each node has its own counter
 

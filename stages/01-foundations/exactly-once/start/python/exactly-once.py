@@ -9,7 +9,7 @@ value = 0  # for now, each node has its own counter
 
 
 @node.on("add")
-def add(msg):
+def add(msg: "dlab.ExactlyOnceAdd"):
     global value
     if reject_malformed(node, msg, "delta:int"):
         return
@@ -21,7 +21,7 @@ def add(msg):
 
 
 @node.on("read")
-def read(msg):
+def read(msg: "dlab.ExactlyOnceRead"):
     node.reply(msg, {"type": "read_ok", "value": value})
 
 

@@ -6,6 +6,7 @@
 
 import * as dlab from "../dlab.js";
 
+/** @type {dlab.Node<Contracts.Broadcast>} */
 const node = new dlab.Node();
 /** @type {number[]} */
 const values = [];

@@ -11,7 +11,7 @@ values = []
 
 
 @node.on("topology")
-def topology(msg):
+def topology(msg: "dlab.BroadcastTopology"):
     if reject_malformed(node, msg, "topology:{[text]}"):
         return
     # msg["body"]["topology"][node.node_id] suggests neighbours. You may ignore it.
@@ -19,7 +19,7 @@ def topology(msg):
 
 
 @node.on("broadcast")
-def broadcast(msg):
+def broadcast(msg: "dlab.BroadcastBroadcast"):
     if reject_malformed(node, msg, "message:int"):
         return
     values.append(msg["body"]["message"])
@@ -29,7 +29,7 @@ def broadcast(msg):
 
 
 @node.on("read")
-def read(msg):
+def read(msg: "dlab.BroadcastRead"):
     node.reply(msg, {"type": "read_ok", "messages": values})
 
 

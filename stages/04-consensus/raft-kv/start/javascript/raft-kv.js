@@ -4,6 +4,7 @@
 
 import * as dlab from "../dlab.js";
 
+/** @type {dlab.Node<Contracts.RaftKv>} */
 const node = new dlab.Node();
 const store = new Map(); // not replicated yet: each node has its own map
 const FIELDS = { read: "key:int", write: "key:int value:int", cas: "key:int from:int to:int" };

@@ -9,7 +9,7 @@ store = {}  # not replicated yet: each node has its own map
 FIELDS = {"read": "key:any", "write": "key:any value:any", "cas": "key:any from:any to:any"}
 
 
-def execute(body):
+def execute(body: "dlab.RaftKvBody") -> "dlab.RaftKvReply":
     """The state machine: runs one operation and returns the reply."""
     key = body["key"]
     if body["type"] == "write":

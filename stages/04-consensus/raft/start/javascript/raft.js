@@ -7,6 +7,7 @@
 
 import * as dlab from "../dlab.js";
 
+/** @type {dlab.Node<Contracts.Raft>} */
 const node = new dlab.Node();
 const raft = {
   role: "follower",

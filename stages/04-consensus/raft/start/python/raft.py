@@ -68,7 +68,7 @@ def append_entries(msg):
 
 
 @node.on("propose")
-def propose(msg):
+def propose(msg: "dlab.RaftPropose"):
     if reject_malformed(node, msg, "command:text"):
         return
     if raft.role != "leader":
@@ -79,7 +79,7 @@ def propose(msg):
 
 
 @node.on("reconfigure")
-def reconfigure(msg):
+def reconfigure(msg: "dlab.RaftReconfigure"):
     if reject_malformed(node, msg, "add?:text remove?:text"):
         return
     node.reply_error(msg, 11, "not the leader")
