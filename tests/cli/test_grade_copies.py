@@ -45,7 +45,7 @@ class Copies(TermTest):
 
     def test_an_old_starter_is_still_a_starter(self):
         old = starter("python")["generals/generals.py"].decode()
-        old = re.sub(r"(?s)import hmac\n|# Written for you.*?(?=@node)", "", old)  # as in 0.6.0
+        old = re.sub(r'(?s)import hmac\n|# Written for you.*?(?=@node)|: "dlab\.\w+"', "", old)  # as in 0.6.0
         self.put({"old": {"generals/generals.py": old}, "edited": {"generals/generals.py": old + "print(1)\n"}})
         self.assertIn("unchanged starter", self.dlab("old", "--labs", "generals", "--dry-run"))
         self.assertNotIn("unchanged starter", self.dlab("edited", "--labs", "generals", "--dry-run"))
