@@ -188,6 +188,8 @@ int course_copy_files(const struct course *c, enum course_audience audience, str
 	struct file_list *files, struct err *e)
 {
 	struct listing l = { c, arena, files };
+	if (add_if_present(&l, COURSE_AGENTS_FILE, e) != 0)
+		return -1;
 	for (const struct assignment *a = c->assignments; a < c->assignments + c->n; a++) {
 		if (course_opens_lab(c, a) && add_lab(&l, a->lab, e) != 0)
 			return -1;

@@ -11,6 +11,8 @@
 #include "course.h"
 
 /* A line "HASH PATH" for each file of a copy. It detects accidents, not forgery. */
+/* It replaces dlab's AGENTS.md in new workspaces. A course's own AGENTS.md is for its staff, and is not handed out. */
+#define COURSE_AGENTS_FILE "workspace/AGENTS.md"
 #define COURSE_MANIFEST "manifest.txt"
 
 /* Appends the copy's course.txt. */

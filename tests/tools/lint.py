@@ -178,7 +178,8 @@ def passes(check: Check) -> bool:
 def main() -> int:
     os.chdir(ROOT)
     references = [*Path().glob("solutions/*/python"), *Path().glob("stages/*/*/*/solution/python")]
-    os.environ["MYPYPATH"] = os.pathsep.join(["core/sdk/python", "core/sdk/grader", "core/sdk/server", "tests/tools/stubs",
+    os.environ["MYPYPATH"] = os.pathsep.join(["core/sdk/python", "core/sdk/grader", "core/sdk/server",
+                                              "tests/tools/stubs",
                                               *map(str, references)])
     paths = [Path(name) for name in sys.argv[1:]] or new_files()
     for path in paths:

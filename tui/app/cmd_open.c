@@ -5,11 +5,16 @@
 #include <unistd.h>
 
 #include "base/compare.h"
+#include "base/style.h"
+#include "base/subprocess.h"
+#include "base/text.h"
 #include "cli/command/cmd.h"
 #include "cli/tool/doctor_trials.h"
 #include "export/runfile.h"
 #include "input/action.h"
 #include "learner/catalogue/catalogue.h"
+#include "learner/progress/progress.h"
+#include "learner/workspace/edited_labs.h"
 #include "screen/term.h"
 #include "screen/theme.h"
 #include "app.h"
@@ -53,6 +58,36 @@ static bool names_store(char *const *words)
 	return false;
 }
 
+/* False if the answer is no, or there is none. */
+static bool agrees(const char *prompt)
+{
+	char answer[80];
+	fputs(prompt, stdout);
+	fflush(stdout);
+	return fgets(answer, sizeof answer, stdin) && strchr("yY\n", *answer);
+}
+
+/* It asks first, because a clone may hold somebody else's code. */
+static void offer_points_back(void)
+{
+	struct workspace w;
+	struct err e = { "" };
+	if (workspace_open(&w, &e) != 0)
+		return;
+	struct progress *progress = progress_look(w.state, &e);
+	char *notice = progress || *e.text ? NULL : edited_labs_notice(&w);
+	char *lines = notice ? text_fold(notice, (size_t)style_of(stdout).width) : NULL;
+	if (lines && puts(lines) >= 0 && agrees("Run `dlab test --changed` to get them back? [Y/n] ")) {
+		subprocess_run(&(struct subprocess){ .program = DLAB_PROGRAM, .death_signal = SIGTERM,
+			.argv = (const char *[]){ "dlab", "test", "--changed", NULL } });
+		agrees("\nPress Enter to open your lesson.");
+	}
+	free(lines);
+	free(notice);
+	progress_close(progress);
+	workspace_close(&w);
+}
+
 static int run(int argc, char **argv)
 {
 	struct options o = { .view = -1, .w = 100, .h = 30 };
@@ -80,6 +115,8 @@ static int run(int argc, char **argv)
 	const struct lab *lab = o.lesson && words.n ? catalogue_lab(words.word[0]) : NULL;
 	if (o.lesson && words.n && !plain && !o.still && !cmd_need_lab(&cmd_open, words.word[0]))
 		return EXIT_USAGE;
+	if (o.home && !plain && !o.still)
+		offer_points_back();
 	if (o.still && (o.home || o.view == VIEW_HOME) && (!words.n || lab))
 		rc = still_write(&(struct still){ .file = o.still, .view = VIEW_HOME, .w = o.w, .h = o.h, .keys = o.keys,
 			.lesson = o.lesson, .lab = lab }, &e);

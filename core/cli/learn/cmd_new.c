@@ -1,6 +1,6 @@
 /* cmd_new.c - `dlab new`: a workspace with a starter for every lab, its own or one that is made from its calls.
  *
- *     DIR/dlab.json  README.md  .gitignore
+ *     DIR/dlab.json  README.md  AGENTS.md  .gitignore
  *     DIR/LAB/       the starter: what the learner works on
  *     DIR/dlab.py    the SDK (dlab.h and a Makefile; dlab.go and go.mod), where every lab finds it
  *
@@ -19,6 +19,7 @@
 #include "base/style.h"
 #include "base/workspace.h"
 #include "cli/command/cmd.h"
+#include "course/course_copy.h"
 #include "course/course_view.h"
 #include "course/workspace_course.h"
 #include "learner/catalogue/catalogue.h"
@@ -200,10 +201,21 @@ static int make_readme(const struct making *m, struct err *e)
 	return rc;
 }
 
+/* Only a new workspace gets the file, so that it stays deleted. */
+static int make_agents_file(const struct making *m, struct err *e)
+{
+	struct arena a = { 0 };
+	const char *own = course_followed() ? path_join(&a, course_followed()->folder, COURSE_AGENTS_FILE) : NULL;
+	const char *from = own && file_exists(own) ? own : path_join(&a, m->home, "core/template/AGENTS.md.in");
+	int rc = m->added ? 0 : file_copy_new(from, path_join(&a, m->dir, "AGENTS.md"), e);
+	arena_done(&a);
+	return rc;
+}
+
 static int make_files(struct making *m, struct err *e)
 {
 	const struct language *l = m->language;
-	if (make_labs(m, e) != 0 || workspace_copy_sdk(m->home, l, m->dir, e) != 0)
+	if (make_labs(m, e) != 0 || workspace_copy_sdk(m->home, l, m->dir, e) != 0 || make_agents_file(m, e) != 0)
 		return -1;
 	for (size_t i = 0; i < ARRAY_LEN(l->texts) && l->texts[i].to; i++) {
 		char *text = strcmp(l->texts[i].to, "go.mod") == 0 ? go_module_text() : xstrdup(l->texts[i].text);

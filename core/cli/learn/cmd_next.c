@@ -11,6 +11,7 @@
 #include "learner/progress/next_commands.h"
 #include "learner/progress/standing.h"
 #include "learner/study/changes.h"
+#include "learner/workspace/edited_labs.h"
 #include "learner/workspace/exercise.h"
 #include "learner/workspace/workspace_labs.h"
 
@@ -201,6 +202,10 @@ static int show(struct workspace *w, const struct lab *chosen)
 	struct progress *progress = progress_look(w->state, &e);
 	if (!progress && *e.text)
 		return cmd_world(&e);
+	char *notice = progress ? NULL : edited_labs_notice(w);
+	if (notice)
+		print_folded(&style, style.yellow, xasprintf("%s To get them back, run `dlab test --changed`.\n", notice));
+	free(notice);
 	road_find(&road, w, progress);
 	bool is_done = chosen && road.lab != chosen && w->doc;
 	if (is_done)

@@ -4,11 +4,9 @@
 
 #include "base/workspace.h"
 #include "cli/command/cmd.h"
+#include "learner/workspace/edited_labs.h"
 #include "report/report.h"
 
-/* 1 if the lab's folder has a source file that is not a starter's, or dlab.json names another program. White space
- * does not count. 0 if not, or -1 and an error. */
-[[nodiscard]] int lab_is_changed(const struct workspace *, const struct lab *, struct err *);
 /* `dlab test --changed`; the named labs must pass every test. The files may be NULL. Returns the exit status. */
 int test_changed_labs(struct workspace *, const struct cmd_words *named, int jobs, const char *json, const char *junit);
 
