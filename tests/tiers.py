@@ -148,6 +148,7 @@ def commit_lab_checks():
     yield lab_script("labs/check-labs.py", "--cheapest", labs=main_path())
     for path in "labs/live.py", "labs/served.py", "labs/slow_load.py":
         yield lab_script(path, labs=main_path())
+    yield lab_script("labs/twins.py", name="labs/twins.py, a few labs", labs=REAL_TIME_LABS)
     yield script("labs/disguises.py", "--ci")
     yield script("labs/timeouts.py")
     yield script("forms/test_forbidden.py")
@@ -182,6 +183,7 @@ def slow_lab_checks():
     for path in "labs/live.py", "labs/served.py", "labs/slow_load.py":
         yield lab_script(path, name=f"{path}, electives", labs=electives())
     yield lab_script("labs/live_blame.py", labs=lab_ids())
+    yield lab_script("labs/twins.py", labs=lab_ids())
     yield lab_script("labs/walks.py", labs=WALK_LABS)
     yield lab_script("labs/bench.py", labs=BENCH_LABS)
     yield lab_script("labs/live_rules.py", labs=LIVE_RULES_LABS)

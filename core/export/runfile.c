@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/compare.h"
 #include "base/sdk_version.h"
 #include "base/test_alias.h"
 #include "base/text.h"
@@ -15,6 +16,7 @@
 #include "judge/play/scenario_test.h"
 #include "judge/search/fault_schedule.h"
 #include "scenario/lesson_files.h"
+#include "trace/store/store_twin.h"
 
 /* --- finding --- */
 
@@ -124,7 +126,8 @@ char *runfile_find(const struct workspace *w, const char *run, struct err *e)
 {
 	char *folder = xasprintf("%s/runs", w->state);
 	char *path = newest(folder, run, is_any);
-	if (run && is_file(run) && (!path || is_run(run))) { /* a learner's program often has its lab's name */
+	bool is_twin = run && slice_ends_with(slice_of(run), ".db" TWIN_FILE_SUFFIX);
+	if (is_twin || (run && is_file(run) && (!path || is_run(run)))) { /* a learner's program often has its lab's name */
 		free(path);
 		path = xstrdup(run);
 	}

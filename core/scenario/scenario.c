@@ -18,7 +18,7 @@ enum { TIMEOUT_MS = 30000, COMMAND_MAX = 1 << 16 };
 struct parser {
 	struct scenario *s;
 	const json_t *node_names; /* by lab */
-	int line;
+	int line, load_line;
 	size_t steps_cap, actions_cap;
 	struct variables bound; /* by the conditions so far, with placeholder nodes */
 	struct buf expanded;
@@ -40,17 +40,26 @@ int scenario_error(const struct scenario *s, int line, struct err *e, const char
 	return -1;
 }
 
-void scenario_use_sound_node(struct scenario *s, const struct scenario *puzzle)
+struct scenario scenario_without_twin(const struct scenario *s, struct arena *a)
 {
-	bool is_folder = puzzle->twin && puzzle->command;
-	bool is_file = puzzle->twin && !is_folder && strcmp(puzzle->twin, "reference") != 0;
-	s->path = puzzle->path;
-	s->node = is_file ? puzzle->twin : puzzle->correct;
-	s->command = is_folder ? puzzle->command : NULL;
-	s->folder = is_folder ? puzzle->twin : puzzle->folder;
-	s->sandbox = puzzle->sandbox;
-	s->line[SETTING_NODE] = puzzle->line[puzzle->twin ? SETTING_TWIN : SETTING_CORRECT];
-	s->line[SETTING_FOLDER] = puzzle->line[is_folder ? SETTING_TWIN : SETTING_FOLDER];
+	struct scenario copy = *s;
+	copy.twin = NULL;
+	copy.steps = arena_zero(a, s->steps_n * sizeof *s->steps);
+	copy.marks = arena_zero(a, (s->marks_n + 1) * sizeof *s->marks);
+	copy.steps_n = 0;
+	for (size_t i = 0; i < s->steps_n; i++) {
+		if (!s->steps[i].sides || i == 0)
+			copy.steps[copy.steps_n++] = s->steps[i];
+		struct scenario_step *step = &copy.steps[copy.steps_n - 1];
+		step->end = s->steps[i].end;
+		step->question = step->question ? step->question : s->steps[i].question;
+		for (size_t m = 0; m < s->marks_n; m++)
+			if (s->marks[m].step == i) {
+				copy.marks[m] = s->marks[m];
+				copy.marks[m].step = copy.steps_n - 1;
+			}
+	}
+	return copy;
 }
 
 void scenario_print_option(struct buf *b, const char *path)
@@ -100,12 +109,13 @@ static void finish_step(struct parser *p)
 static void begin_step(struct parser *p, const char *caption)
 {
 	struct scenario *s = p->s;
-	const char *view = s->steps_n ? last_step(p)->view : NULL;
+	const char *view = s->steps_n ? last_step(p)->view : NULL, *sides = s->steps_n ? last_step(p)->sides : NULL;
 	struct label_lists labels = s->steps_n ? last_step(p)->labels : (struct label_lists){ 0 };
 	if (s->steps_n)
 		finish_step(p);
 	ARENA_APPEND(&s->arena, s->steps, s->steps_n, p->steps_cap, (struct scenario_step){ .caption = caption, .note = "",
-		.timeout_ms = TIMEOUT_MS, .view = view, .labels = labels, .first = s->actions_n, .end = s->actions_n });
+		.timeout_ms = TIMEOUT_MS, .view = view, .labels = labels, .sides = sides, .first = s->actions_n,
+		.end = s->actions_n });
 }
 
 static bool key_is(struct slice key, const char *name)
@@ -117,7 +127,7 @@ static bool is_step_key(struct slice key)
 {
 	return key_is(key, "caption") || key_is(key, "note") || key_is(key, "question") || key_is(key, "timeout") ||
 		key_is(key, "view") || key_is(key, "messages") || key_is(key, "cells") || key_is(key, "timers") ||
-		key_is(key, "goal") || key_is(key, "hint") || mark_kind_of(key) >= 0;
+		key_is(key, "goal") || key_is(key, "hint") || key_is(key, "sides") || mark_kind_of(key) >= 0;
 }
 
 static int parse_view(struct parser *p, struct slice value, struct err *e)
@@ -130,6 +140,15 @@ static int parse_view(struct parser *p, struct slice value, struct err *e)
 		}
 	return err_set(e, "there is no view \"%.*s\": cluster, flow, timeline, logs, operations, network or plot",
 		QUOTED(value));
+}
+
+static int parse_sides(struct parser *p, struct slice value, struct err *e)
+{
+	last_step(p)->sides = key_is(value, "off") ? NULL : arena_copy(&p->s->arena, value).s;
+	if (!p->s->twin)
+		return err_set(e, "sides needs the setting `twin:`");
+	return !last_step(p)->sides || (strchr(last_step(p)->sides, '|') && value.n <= SCENARIO_TEXT_MAX) ? 0 :
+		err_set(e, "expected off, or two short names, as in `sides: without the fix | with the fix`");
 }
 
 static int parse_labels(struct parser *p, struct slice key, struct slice value, struct err *e)
@@ -222,6 +241,8 @@ static int parse_key(struct parser *p, struct slice key, struct slice value, str
 		return parse_puzzle_text(p, key, value, e);
 	if (key_is(key, "timeout"))
 		return syntax_duration(syntax_strip_comment(value), &last_step(p)->timeout_ms, e);
+	if (key_is(key, "sides"))
+		return parse_sides(p, value, e);
 	if (key_is(key, "view"))
 		return parse_view(p, syntax_strip_comment(value), e);
 	if (key_is(key, "messages") || key_is(key, "cells") || key_is(key, "timers"))
@@ -234,8 +255,13 @@ static int parse_key(struct parser *p, struct slice key, struct slice value, str
 static int parse_condition(struct parser *p, struct slice text, struct condition *c, struct err *e)
 {
 	const struct lanes *l = &p->s->lanes;
-	if (syntax_condition(&p->s->arena, text, c, e) != 0)
+	struct slice rest = text;
+	bool of_twin = slice_is(line_take_word(&rest), "twin");
+	if (of_twin && !p->s->twin)
+		return err_set(e, "this condition needs the setting `twin:`");
+	if (syntax_condition(&p->s->arena, of_twin ? rest : text, c, e) != 0)
 		return -1;
+	c->of_twin = of_twin;
 	if (c->nodes && !variables_nodes(&p->bound, l, c->nodes))
 		return err_set(e, "expected \"all\" or nodes (%s), but found \"%.40s\"", lanes_node_list(l).s, c->nodes);
 	bool second = c->kind == CONDITION_NEW_LEADER || c->kind == CONDITION_TWO_LEADERS;
@@ -297,8 +323,8 @@ static int parse_action(struct parser *p, struct slice line, struct scenario_act
 	bool is_node = lane_is_node(&p->s->lanes, lane_find(&p->s->lanes, word)); /* it may be called "order" */
 	if (is_time_limit || (a->kind != ACTION_FAULT && !is_node && (setting_find(word) >= 0 || is_step_key(word))))
 		return err_set(e, "a colon is missing after \"%.*s\"", QUOTED(word));
-	if (slice_is(word, "load") && p->s->twin)
-		return err_set(e, "a puzzle with a twin does not allow load");
+	if (slice_is(word, "load") && !p->load_line)
+		p->load_line = p->line;
 	if (slice_is(word, "load") && slice_is(line, "on")) /* at the prompt, it would choose a test */
 		a->text = "load on " RUN_LOAD_EXAMPLES;
 	if (a->kind == ACTION_FAULT && !run_is_live_only(word))
@@ -362,10 +388,12 @@ static int parse_code(struct scenario *s, struct line_reader *reader, struct err
 static int check_twin(struct parser *p, struct err *e)
 {
 	const struct scenario *s = p->s;
-	if (!s->twin || (s->goal && (s->node || s->command)))
+	if (!scenario_is_judged_by_twin(s))
 		return 0;
-	p->line = s->line[SETTING_TWIN];
-	return err_set(e, "a twin belongs to a puzzle, which has a `goal:`, and a flawed `node:` or `command:`");
+	p->line = p->load_line ? p->load_line : s->line[SETTING_TWIN];
+	if (p->load_line)
+		return err_set(e, "a puzzle with a twin does not allow load");
+	return s->node || s->command ? 0 : err_set(e, "a puzzle with a twin needs a flawed `node:` or `command:`");
 }
 
 static int parse_lines(struct parser *p, struct slice text, struct err *e)

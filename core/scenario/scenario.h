@@ -29,6 +29,7 @@ enum condition_kind {
 struct condition {
 	enum condition_kind kind;
 	bool negated;
+	bool of_twin;      /* it holds trivially in a run that has none */
 	const char *nodes; /* "all", "n1,$B" */
 	const char *text;  /* APPLIED: the command. BOARD: the cell. REPLY: part of the body, or "" */
 	int64_t count;     /* REPLIES, THROUGHPUT, QUEUE */
@@ -58,6 +59,7 @@ struct scenario_step {
 	const char *question; /* NULL: the step starts by itself */
 	const char *view;     /* the dashboard's view, from this step or an earlier one; NULL: the default */
 	struct label_lists labels; /* likewise */
+	const char *sides;    /* likewise: "FIRST | TWIN", the names under which both are shown; NULL: the twin is hidden */
 	int64_t timeout_ms;   /* of each wait */
 	size_t first, end;    /* its actions; at least one of them lets time pass */
 };
@@ -91,7 +93,7 @@ struct scenario {
 	const char *goal, *hint; /* of a puzzle, with their variables; NULL for any other scenario */
 	size_t goal_step;   /* its commands, and the later steps, are the solution */
 	const char *correct; /* a puzzle's node without the flaw, as in `node`; NULL: the lab's reference */
-	const char *twin;   /* the same, if attack.h judges the puzzle: a file, "reference", or `command`'s folder */
+	const char *twin;   /* settings, a file as in `node`, "reference", or another folder for `command` */
 	const char *rule;   /* the property that its solution breaks */
 	const char *story;  /* paragraphs, one to a line */
 	struct code_listing code;
@@ -117,8 +119,14 @@ struct scenario {
  * to those names (node_names.h), and may be NULL. Returns NULL and an error. */
 struct scenario *scenario_parse(const char *path, struct slice text, const json_t *node_names, struct err *);
 void scenario_free(struct scenario *);
-/* Makes a scenario start the puzzle's node without the flaw. It then borrows from the puzzle. */
-void scenario_use_sound_node(struct scenario *, const struct scenario *puzzle);
+/* A puzzle that attack.h judges, instead of the lab's fault model. The scenario may be NULL. */
+static inline bool scenario_is_judged_by_twin(const struct scenario *s)
+{
+	return s && s->goal && s->twin;
+}
+/* For a demo that cannot have its twin: a copy in which each step that shows the twin has lost its caption, and
+ * continues the step before it. It borrows from the original. */
+struct scenario scenario_without_twin(const struct scenario *, struct arena *);
 /* Appends " --scenario PATH", quoted for a shell. */
 void scenario_print_option(struct buf *, const char *path);
 /* Sets an error that names the line; line 0 means the line of the format version. Returns -1. */

@@ -181,6 +181,6 @@ int setting_parse(struct scenario *s, enum scenario_setting setting, struct slic
 	if (s->from && s->set)
 		return err_set(e, "the run of `from:` has its own settings");
 	if (s->twin && (s->correct || s->from))
-		return err_set(e, "a puzzle with a twin takes no %s", s->correct ? "`correct:`" : "`from:`");
+		return err_set(e, "a scenario with a twin takes no %s", s->correct ? "`correct:`" : "`from:`");
 	return s->node && s->command ? err_set(e, "give either node or command, not both") : 0;
 }

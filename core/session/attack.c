@@ -16,19 +16,21 @@
 #include "sandbox/box.h"
 #include "scenario/run_command.h"
 #include "scenario/scenario_syntax.h"
+#include "trace/store/store_twin.h"
+#include "verdict/live_report.h"
 #include "live_defaults.h"
+#include "twin.h"
 #include "typed_command.h"
 
-enum { AFTERMATH_MS = 1000, RUN_LIMIT_S = 60, CALL_LIMIT_S = 2 * RUN_LIMIT_S, QUOTE_MAX = 300 };
+enum { RUN_LIMIT_S = 60, CALL_LIMIT_S = 2 * RUN_LIMIT_S, QUOTE_MAX = 300 };
 
-/* One node's run. Its record is the live report (live_report.h), with one of these members if the run ended early:
- * "refused" (a command), "failed" (the node) or "error" (the environment). */
+/* Its record has the live reports (live_report.h) of the flawed node and of its "twin". If the run ended early, it also
+ * has "refused" (a command), "failed" (the node) or "error" (the environment). */
 struct trial {
 	const struct scenario *puzzle;
-	const struct attack_node *node;
+	const struct attack_node *node, *twin_node;
 	struct slice commands;
-	bool is_twin;
-	struct run_spec spec;
+	struct twin twin;
 	json_t *record; /* owned */
 };
 
@@ -38,17 +40,17 @@ int attack_check_command(struct slice line, struct err *e)
 		err_set(e, "load is not allowed in this puzzle: send the requests yourself");
 }
 
-const char *attack_flawed_name(const struct scenario *s)
+const char *attack_side_names(const struct scenario *s)
+{
+	return s->node ? "the flawed node | the correct node" : "the changed node | the unchanged node";
+}
+
+static const char *flawed_name(const struct scenario *s)
 {
 	return s->node ? "the flawed node" : "the changed node";
 }
 
-const char *attack_twin_name(const struct scenario *s)
-{
-	return s->node ? "the correct node" : "the unchanged node";
-}
-
-/* --- one run, as `dlab run` would make it --- */
+/* --- a run without a player, as `dlab run --twin` would make it --- */
 
 static int execute(struct live_commands *c, struct slice typed, struct err *e)
 {
@@ -58,7 +60,10 @@ static int execute(struct live_commands *c, struct slice typed, struct err *e)
 	struct live_effect effect;
 	enum typed_result result = typed_command_translate(&state, typed, &text, e);
 	struct slice line = buf_take(&p->arena, &text);
-	if (result == TYPED_INVALID || live_execute(c, line, &effect, e) != 0)
+	if (result == TYPED_INVALID)
+		return -1;
+	twin_meet(&((struct trial *)p->spec->watch_ctx)->twin, p, line, TWIN_FOLLOWS);
+	if (live_execute(c, line, &effect, e) != 0)
 		return -1;
 	live_await(p, &effect);
 	return 0;
@@ -78,7 +83,6 @@ static int obey(struct live_commands *c, struct slice line, struct err *e)
 	return 0;
 }
 
-/* The twin skips a command that does not apply to it, such as one for a leader that it has not elected. */
 static void play_commands(struct play *p)
 {
 	struct trial *t = p->spec->watch_ctx;
@@ -87,20 +91,22 @@ static void play_commands(struct play *p)
 	c->play = p;
 	p->unjudged = true;
 	for (int i = 0; i < NODES_MAX; i++)
-		p->node[i].may_end = !t->is_twin || t->puzzle->disk; /* stopping on damaged data is correct */
+		p->node[i].may_end = true;
 	monitor_begin(p, live_state(c).lab, MONITOR_REPORTS);
 	for (struct slice rest = t->commands; rest.n;) {
 		const char *end = memchr(rest.s, '\n', rest.n);
 		size_t n = end ? (size_t)(end + 1 - rest.s) : rest.n;
 		struct slice line = line_trim((struct slice){ rest.s, n - (end != NULL) });
 		rest = (struct slice){ rest.s + n, rest.n - n };
-		if (obey(c, line, &e) != 0 && !t->is_twin) {
+		if (obey(c, line, &e) != 0) {
 			json_object_set_new(t->record, "refused", json_string_nocheck(e.text));
 			return;
 		}
 	}
-	live_go(p, AFTERMATH_MS * NS_PER_MS);
+	live_go(p, ATTACK_AFTERMATH_MS * NS_PER_MS);
 	monitor_judge(p);
+	twin_meet(&t->twin, p, SLICE_NONE, TWIN_JUDGES);
+	json_object_set(t->record, "twin", t->twin.report);
 }
 
 static void keep_report(struct play *p, json_t *report)
@@ -108,20 +114,9 @@ static void keep_report(struct play *p, json_t *report)
 	json_object_update(((struct trial *)p->spec->watch_ctx)->record, report);
 }
 
-static void make_job(const void *ctx, size_t, struct job *j)
+/* As a live run is watched, so that its nodes are treated in the same way. */
+static void ignore_event(void *, const struct trace *, const struct event *)
 {
-	j->spec = ((const struct trial *)ctx)->spec;
-}
-
-static bool job_ended(void *ctx, size_t, struct job *j)
-{
-	const struct result *r = &j->result;
-	json_t *record = ((struct trial *)ctx)->record;
-	if (r->verdict == VERDICT_WORLD)
-		json_object_set_new(record, "error", json_string_nocheck(j->err.text));
-	else if (r->verdict != VERDICT_PASS)
-		json_object_set_new(record, "failed", json_string_nocheck(r->seen ? r->seen : r->rule));
-	return false;
 }
 
 static int run_trial(struct trial *t, struct scenario *s, char *const *argv, struct err *e)
@@ -137,11 +132,22 @@ static int run_trial(struct trial *t, struct scenario *s, char *const *argv, str
 		.network = tests->network, .etcd = tests->etcd };
 	const struct lab lab = { .id = "free", .title = s->title, .kind = s->sockets ? LAB_SOCKETS : LAB_LINES,
 		.pages = true, .tests = tests };
-	t->spec = (struct run_spec){ .lab = &lab, .test = tests, .fabric = &fabric_sim, .argv = argv, .cwd = t->node->cwd,
+	struct run_spec spec = { .lab = &lab, .test = tests, .fabric = &fabric_sim, .argv = argv, .cwd = t->node->cwd,
 		.options = arena_printf(&s->arena, "{\"lab\":\"%s\",\"config\":%s}", s->lab, s->set ? tests->config : "{}"),
 		.seed = (uint64_t)s->seed, .first = (int)s->first, .box = s->sandbox, .is_trial = true,
-		.real_limit_ns = RUN_LIMIT_S * NS_PER_S, .watch_ctx = t, .on_report = keep_report };
-	return jobs_run(&(struct job_list){ .n = 1, .ctx = t, .make = make_job, .ended = job_ended }, 1, e);
+		.real_limit_ns = RUN_LIMIT_S * NS_PER_S, .watch = ignore_event, .watch_ctx = t, .on_report = keep_report };
+	struct run_spec of_twin = spec;
+	struct result r = { 0 };
+	char **twin_argv = command_resolve(t->twin_node->argv, t->twin_node->cwd, e);
+	of_twin.argv = twin_argv;
+	of_twin.cwd = t->twin_node->cwd;
+	int rc = twin_argv && twin_start(&t->twin, &of_twin, e) == 0 ? jobs_run_one(&spec, &r, e, NULL, NULL) : -1;
+	if (rc == 0 && r.verdict != VERDICT_PASS)
+		json_object_set_new(t->record, "failed", json_string_nocheck(r.seen ? r.seen : r.rule));
+	twin_stop(&t->twin);
+	result_done(&r);
+	command_free(twin_argv);
+	return rc;
 }
 
 static void answer_with_record(void *ctx, struct buf *answer)
@@ -214,7 +220,7 @@ static void conclude(struct attack_result *r, enum attack_outcome outcome, const
 static void compare_with_twin(struct attack_result *r, const struct scenario *s, const json_t *violation,
 	const json_t *twin)
 {
-	const char *name = attack_twin_name(s), *seen = json_text(safety_violation(twin), "seen");
+	const char *name = strchr(attack_side_names(s), '|') + 2, *seen = json_text(safety_violation(twin), "seen");
 	const char *assumption = json_get_string(safety_violation(twin), "assumption", NULL);
 	snprintf(r->rule, sizeof r->rule, "%s", json_text(violation, "rule"));
 	if (assumption)
@@ -228,7 +234,44 @@ static void compare_with_twin(struct attack_result *r, const struct scenario *s,
 			"its end: %.*s.", name, QUOTE_MAX, interruption(twin));
 	else
 		conclude(r, ATTACK_WON, "Solved: %s breaks \"%s\", and %s survives the same commands.",
-			attack_flawed_name(s), json_text(violation, "rule"), name);
+			flawed_name(s), json_text(violation, "rule"), name);
+}
+
+static void judge_reports(struct attack_result *r, const struct scenario *s, const json_t *flawed, const json_t *twin)
+{
+	const char *why = interruption(flawed);
+	if (safety_violation(flawed))
+		compare_with_twin(r, s, safety_violation(flawed), twin);
+	else
+		conclude(r, ATTACK_MISSED, "%s has broken no safety rule%s%.*s.", flawed_name(s),
+			why ? ", and the checks have ended: " : "", QUOTE_MAX, why ? why : "");
+}
+
+/* Owned by the caller; NULL and an error. */
+static json_t *stored_report(const char *path, struct err *e)
+{
+	struct store_run *run = store_open(path, e);
+	json_t *report = run ? live_report_of(run) : NULL;
+	if (run && !report)
+		report = json_object();
+	if (run && store_meta_get(run, STORE_SEEN).n)
+		json_object_set_new(report, "failed", json_string_nocheck(store_meta_get(run, STORE_SEEN).s));
+	store_close(run);
+	return report;
+}
+
+int attack_judge_run(const struct scenario *s, const char *run, struct attack_result *r, struct err *e)
+{
+	char *twin_path = store_twin_path(run);
+	json_t *flawed = stored_report(run, e), *twin = flawed ? stored_report(twin_path, e) : NULL;
+	int rc = twin ? 0 : -1;
+	*r = (struct attack_result){ .outcome = ATTACK_UNDECIDED };
+	if (twin)
+		judge_reports(r, s, flawed, twin);
+	json_decref(flawed);
+	json_decref(twin);
+	free(twin_path);
+	return rc;
 }
 
 int attack_judge(const struct scenario *s, const struct attack_node *flawed, const struct attack_node *twin,
@@ -237,19 +280,13 @@ int attack_judge(const struct scenario *s, const struct attack_node *flawed, con
 	*r = (struct attack_result){ .outcome = ATTACK_UNDECIDED };
 	if (!s->lab || !registry_find(s->lab))
 		return s->lab ? scenario_unknown_lab(s, e) : scenario_error(s, 0, e, "a puzzle needs a `lab:`");
-	json_t *first = record_of(&(struct trial){ .puzzle = s, .node = flawed, .commands = commands }, e), *second = NULL;
-	int rc = first ? 0 : -1;
-	if (json_get(first, "refused"))
-		conclude(r, ATTACK_REFUSED, "A command was refused: %s.", json_text(first, "refused"));
-	else if (first && !safety_violation(first))
-		conclude(r, ATTACK_MISSED, "%s has broken no safety rule%s%.*s.", attack_flawed_name(s),
-			interruption(first) ? ", and the checks have ended: " : "", QUOTE_MAX,
-			interruption(first) ? interruption(first) : "");
-	else if (first && !(second = record_of(&(struct trial){ s, twin, commands, .is_twin = true }, e)))
-		rc = -1;
-	if (second)
-		compare_with_twin(r, s, safety_violation(first), second);
-	json_decref(first);
-	json_decref(second);
-	return rc;
+	json_t *record = record_of(&(struct trial){ s, flawed, twin, .commands = commands }, e);
+	if (!record)
+		return -1;
+	if (json_get(record, "refused"))
+		conclude(r, ATTACK_REFUSED, "A command was refused: %s.", json_text(record, "refused"));
+	else
+		judge_reports(r, s, record, json_get(record, "twin"));
+	json_decref(record);
+	return 0;
 }

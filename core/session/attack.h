@@ -1,11 +1,14 @@
 /* attack.h - decides whether commands win a puzzle that has a twin.
  *
- * They win if the flawed node breaks a safety rule and its twin, the same node without the flaw, survives them. The
- * twin takes the place of the lab's fault model, so a command that `dlab run` would excuse counts too. */
+ * They win if the flawed node breaks a safety rule and its twin, the same node without the flaw, survives them
+ * (twin.h). The twin takes the place of the lab's fault model, so a command that `dlab run` would excuse counts too. */
 #ifndef DLAB_ATTACK_H
 #define DLAB_ATTACK_H
 
 #include "scenario/scenario.h"
+
+/* After the last command, this much time passes, in which the twin may still break a rule. */
+enum { ATTACK_AFTERMATH_MS = 1000 };
 
 /* Borrowed. The program is looked up as a shell would, from the absolute folder `cwd`. */
 struct attack_node {
@@ -28,16 +31,18 @@ struct attack_result {
 	char text[900]; /* the outcome, for the player; it may quote a node's output */
 };
 
-/* The puzzle gives only the cluster's settings. The commands are lines of `dlab run`, from the start of the nodes on,
- * and one more second passes after the last. The twin runs only if the flawed node has broken a rule. Each run has a
- * process of its own and a time limit. -1 only if the environment fails. */
+/* From the run file of a puzzle, once the aftermath has passed and both sides have been judged. */
+[[nodiscard]]
+int attack_judge_run(const struct scenario *puzzle, const char *run, struct attack_result *, struct err *);
+/* The same for commands that no player has typed, in processes of their own and with a time limit. The puzzle gives
+ * only the cluster's settings. The commands are lines of `dlab run`, from the start of the nodes on. -1 only if the
+ * environment fails. */
 [[nodiscard]]
 int attack_judge(const struct scenario *puzzle, const struct attack_node *flawed, const struct attack_node *twin,
 	struct slice commands, struct attack_result *, struct err *);
 /* Refuses `load`, which would find the bug in the player's place. */
 [[nodiscard]] int attack_check_command(struct slice line, struct err *);
-/* Static: "the changed node" or "the flawed node", and "the unchanged node" or "the correct node". */
-const char *attack_flawed_name(const struct scenario *);
-const char *attack_twin_name(const struct scenario *);
+/* Static, and in the form of a step's `sides:`. */
+const char *attack_side_names(const struct scenario *);
 
 #endif

@@ -41,7 +41,7 @@ void script_set_step(struct demo_script *s, size_t index, const struct script_st
 	const struct script_step own = { .caption = copy(s, step->caption), .question = copy(s, step->question),
 		.note = copy(s, step->note), .view = copy(s, step->view), .messages = copy(s, step->messages),
 		.cells = copy(s, step->cells), .timers = copy(s, step->timers), .finding = copy_finding(s, step->finding),
-		.begin = step->begin };
+		.sides = copy(s, step->sides), .begin = step->begin };
 	s->steps = arena_room(&s->arena, s->steps, index, &s->steps_cap, sizeof *s->steps);
 	s->steps[index] = own;
 	s->steps_n = index + 1;
@@ -91,9 +91,9 @@ char *script_to_json(const struct demo_script *s)
 {
 	json_t *steps = json_array();
 	for (const struct script_step *step = s->steps; step < s->steps + s->steps_n; step++)
-		json_array_append_new(steps, json_pack("{ss ss ss ss ss ss ss ss* so so}", "caption", step->caption,
+		json_array_append_new(steps, json_pack("{ss ss ss ss ss ss ss ss ss* so so}", "caption", step->caption,
 			"question", step->question, "note", step->note, "view", step->view, "messages", step->messages,
-			"cells", step->cells, "timers", step->timers, "subject", step->finding.subject,
+			"cells", step->cells, "timers", step->timers, "sides", step->sides, "subject", step->finding.subject,
 			"claims", claims_to_json(&step->finding), "begin", place_to_json(step->begin)));
 	json_t *all = json_pack("{ss ss sf so so}", "title", s->title, "summary", s->summary, "speed", s->speed,
 		"steps", steps, "end", place_to_json(s->end));
@@ -136,7 +136,7 @@ static bool steps_from_json(struct demo_script *s, const json_t *all)
 			.question = json_get_string(j, "question", ""), .note = json_get_string(j, "note", ""),
 			.view = json_get_string(j, "view", ""), .messages = json_get_string(j, "messages", ""),
 			.cells = json_get_string(j, "cells", ""), .timers = json_get_string(j, "timers", ""),
-			.finding = finding_from_json(j) };
+			.sides = json_text(j, "sides"), .finding = finding_from_json(j) };
 		if (!step.caption || !place_from_json(json_get(j, "begin"), s->end, &step.begin))
 			return false;
 		script_set_step(s, i, &step);

@@ -34,6 +34,7 @@ struct script_step {
 	const char *caption, *question, *note;
 	const char *view;          /* as in a scenario's `view:` */
 	const char *messages, *cells, *timers; /* likewise */
+	const char *sides;         /* likewise */
 	struct script_finding finding;
 	struct script_place begin; /* where the caption appears. The step plays from there to the next step's place */
 };

@@ -7,6 +7,7 @@
  *                `limits` is [{text, request}]: keys that are left out, and reasons to doubt a violation
  *   "test"       in a fork of a test: a sentence on what has become of the test
  *   "waits"      true while such a fork is unchanged, so that only the test's own checks speak
+ *   "failed"     only of a twin (twin.h): why it cannot be said to have survived, such as a node that has exited
  *   "violation"  a verdict (verdict_text.h), with these further members:
  *       "seq", "t_ns"   of the event that has completed it
  *       "check"         the `rules` of the check that has found it

@@ -2,6 +2,7 @@
 
 #include "base/compare.h"
 #include "base/text.h"
+#include "trace/field.h"
 #include "trace/loops.h"
 #include "trace/node_steps.h"
 #include "body_text.h"
@@ -81,14 +82,6 @@ static bool steps_differ(struct step a, struct step b)
 	return next_own_output(a, a.input, b) || next_own_output(b, b.input, a);
 }
 
-static bool has_private_output(struct step s, struct step other)
-{
-	const struct event *e = s.input;
-	while ((e = next_own_output(s, e, other)) && e->kind != EVENT_SEND && e->kind != EVENT_ARM)
-		;
-	return e;
-}
-
 /* --- choosing the step --- */
 
 static const struct event *next_compared(const struct trace *t, uint64_t after)
@@ -99,15 +92,22 @@ static const struct event *next_compared(const struct trace *t, uint64_t after)
 	return NULL;
 }
 
+/* 0 if no node has sent one. */
+static uint64_t first_private_message(const struct trace *t)
+{
+	FOR_TRACE(e, t, 1)
+		if (e->kind == EVENT_SEND && is_output(t, e))
+			return content_of(t, e) + (uint64_t)e->t_ns;
+	return 0;
+}
+
 /* Sets the inputs to those of the first step that differs; false if there is none. */
-static bool find_first_difference(struct step both[2], bool *have_agreed)
+static bool find_first_difference(struct step both[2])
 {
 	const struct event *at[2] = { next_compared(both[0].trace, 0), next_compared(both[1].trace, 0) };
-	while (at[0] && at[1] && is_same(both[0].trace, at[0], both[1].trace, at[1])) {
-		*have_agreed |= at[0]->kind == EVENT_RECV && lane_is_node(trace_lanes(both[0].trace), at[0]->src);
+	while (at[0] && at[1] && is_same(both[0].trace, at[0], both[1].trace, at[1]))
 		for (int i = 0; i < 2; i++)
 			at[i] = next_compared(both[i].trace, at[i]->seq);
-	}
 	const struct event *output = NULL;
 	for (int i = 0; i < 2; i++)
 		if (at[i] && is_output(both[i].trace, at[i]) && (!output || at[i]->t_ns < output->t_ns))
@@ -123,7 +123,8 @@ static bool find_first_difference(struct step both[2], bool *have_agreed)
 }
 
 /* Follows an event's causes back to a client's request, and sets the inputs to the earliest step on that path which
- * both versions took, with different outputs. Only a step after the present inputs replaces them. */
+ * both versions took, with different outputs. Only a step after the present inputs replaces them, and only if its input
+ * has their type. Then the changed line has probably acted again, whereas other steps merely show its consequences. */
 static void prefer_cause_of(struct step both[2], uint64_t seq)
 {
 	struct step a = both[0], b = both[1], earliest[2] = { a, b };
@@ -133,7 +134,7 @@ static void prefer_cause_of(struct step both[2], uint64_t seq)
 		while (cursor > 1 && trace_at(b.trace, cursor)->t_ns >= a.input->t_ns)
 			cursor--;
 		FOR_TRACE(e, b.trace, cursor) {
-			if (e->t_ns > a.input->t_ns || !is_input(a.trace, a.input))
+			if (e->t_ns > a.input->t_ns || a.input->kind != both[0].input->kind || a.input->type != both[0].input->type)
 				break;
 			b.input = e;
 			if (is_same(a.trace, a.input, b.trace, e) && steps_differ(a, b))
@@ -146,13 +147,32 @@ static void prefer_cause_of(struct step both[2], uint64_t seq)
 
 /* --- describing it --- */
 
-static void add_quoted(struct buf *b, const char *verb, const struct trace *t, const struct event *e)
+/* A body that is too long loses the fields that its counterpart has too, or the two might look the same. */
+static void add_body(struct buf *b, struct slice body, struct slice counterpart)
+{
+	json_t *own = body_fits(body, BODY_COLUMNS) ? NULL : field_document(body), *value;
+	json_t *other = body_is_object(counterpart) ? field_document(counterpart) : NULL;
+	struct buf reduced = BUF_EMPTY;
+	const char *key;
+	json_object_foreach(other, key, value)
+		if (strcmp(key, "type") != 0 && json_equal(value, json_get(own, key)))
+			json_object_del(own, key);
+	json_print(&reduced, own);
+	body_abridge(b, own && other ? buf_as_slice(&reduced) : body, SLICE_NONE, BODY_COLUMNS);
+	buf_str(b, own && other ? " ..." : "");
+	buf_done(&reduced);
+	json_decref(own);
+	json_decref(other);
+}
+
+static void add_quoted(struct buf *b, const char *verb, const struct trace *t, const struct event *e,
+	struct slice counterpart)
 {
 	buf_printf(b, "%s `", verb);
 	if (e->kind == EVENT_TIMER || e->kind == EVENT_ARM)
 		text_add(b, e->text, BODY_COLUMNS, false);
 	else
-		body_abridge(b, trace_body(t, e), SLICE_NONE, BODY_COLUMNS);
+		add_body(b, trace_body(t, e), counterpart);
 	buf_char(b, '`');
 }
 
@@ -163,12 +183,21 @@ static void add_input(struct buf *b, struct step s)
 		buf_str(b, "started");
 		return;
 	}
-	add_quoted(b, s.input->kind == EVENT_TIMER ? "was woken by its timer" : "got", s.trace, s.input);
+	add_quoted(b, s.input->kind == EVENT_TIMER ? "was woken by its timer" : "got", s.trace, s.input, SLICE_NONE);
 	if (s.input->kind != EVENT_TIMER)
 		buf_printf(b, " from %s", lane_is_client(lanes, s.input->src) ? "a client" : lane_name(lanes, s.input->src));
 }
 
-static void add_output(struct buf *b, const struct trace *t, const struct event *e)
+/* The other version's output of the same kind and type, if it has one. */
+static struct slice counterpart_of(const struct trace *t, const struct event *e, struct step other)
+{
+	for (const struct event *o = other.input; (o = next_output(other, o));)
+		if (o->kind == e->kind && slice_eq(trace_type_name(t, e->type), trace_type_name(other.trace, o->type)))
+			return o->text;
+	return SLICE_NONE;
+}
+
+static void add_output(struct buf *b, const struct trace *t, const struct event *e, struct step other)
 {
 	static const char *const verbs[] = { [EVENT_SEND] = "sent", [EVENT_REPLY] = "replied",
 		[EVENT_ARM] = "set its timer", [EVENT_STATE] = "reported", [EVENT_APPLY] = "reported" };
@@ -176,18 +205,23 @@ static void add_output(struct buf *b, const struct trace *t, const struct event 
 	if (e->kind == EVENT_EXIT)
 		buf_str(b, "exited");
 	else
-		add_quoted(b, cancels ? "cancelled its timer" : verbs[e->kind], t, e);
+		add_quoted(b, cancels ? "cancelled its timer" : verbs[e->kind], t, e, counterpart_of(t, e, other));
 	if (e->kind == EVENT_SEND)
 		buf_printf(b, " to %s", lane_name(trace_lanes(t), e->dst));
 	else if (e->kind == EVENT_ARM && !cancels)
 		buf_printf(b, " to %lld ms", (long long)e->arg);
 }
 
-/* A message to several nodes is quoted once. */
+/* A message to several nodes is quoted once. Timers are mentioned only if nothing else differs. */
 static void add_own_outputs(struct buf *b, struct step s, struct step other)
 {
 	int count = 0;
+	bool has_only_timers = true;
+	for (const struct event *e = s.input; (e = next_own_output(s, e, other));)
+		has_only_timers &= e->kind == EVENT_ARM;
 	for (const struct event *last = s.input, *e; (e = next_own_output(s, last, other)); last = e) {
+		if (e->kind == EVENT_ARM && !has_only_timers)
+			continue;
 		bool is_copy = e->kind == EVENT_SEND && last->kind == EVENT_SEND && body_hash(e->text) == body_hash(last->text);
 		count += !is_copy;
 		if (count > OUTPUTS_SHOWN)
@@ -197,13 +231,13 @@ static void add_own_outputs(struct buf *b, struct step s, struct step other)
 			continue;
 		}
 		buf_str(b, count > 1 ? "; " : "");
-		add_output(b, s.trace, e);
+		add_output(b, s.trace, e, other);
 	}
 	if (count > OUTPUTS_SHOWN)
 		buf_printf(b, "; and %d more", count - OUTPUTS_SHOWN);
 	if (!count)
 		buf_str(b, !steps_differ(s, other) ? "wrote the same lines, in its own order" :
-			next_output(s, s.input) ? "did not do that" : "did nothing");
+			next_output(s, s.input) ? "did not do what the other version did" : "did nothing");
 }
 
 static json_t *describe_version(struct step s, struct step other)
@@ -218,10 +252,9 @@ static json_t *describe_version(struct step s, struct step other)
 json_t *parting_find(const struct trace *first, const struct trace *second, const uint64_t *evidence, size_t evidence_n)
 {
 	struct step both[2] = { { .trace = first }, { .trace = second } };
-	bool have_agreed = false;
-	if (!find_first_difference(both, &have_agreed))
+	if (!find_first_difference(both))
 		return NULL;
-	bool is_one_design = have_agreed || !(has_private_output(both[0], both[1]) || has_private_output(both[1], both[0]));
+	bool is_one_design = first_private_message(first) == first_private_message(second);
 	int64_t first_ns = both[0].input->t_ns;
 	for (size_t i = 0; i < evidence_n; i++)
 		prefer_cause_of(both, evidence[i]);

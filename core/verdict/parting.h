@@ -8,8 +8,8 @@
  *   "versions"       [{seq, did}] for the two traces: the input's event there, and what only that version did in the
  *                    step: "sent `decide id=7 commit=false` to n3", or "did nothing"
  *   "first_t_ns"     when the runs first differed, if that was in an earlier step than the one that is described
- *   "one_design"     false if the two had never exchanged the same message, and differ in private messages or timers.
- *                    They are then probably two designs, whose first difference explains nothing
+ *   "one_design"     false if even the first message between nodes differs. They are then probably two designs, whose
+ *                    first difference explains nothing
  *
  * Its texts quote what nodes have sent, and are safe for a terminal. */
 #ifndef DLAB_PARTING_H
@@ -19,7 +19,7 @@
 #include "trace/trace.h"
 
 /* `evidence` has the events of a violation in the first trace; it may be empty, and zeros are ignored. A changed line
- * may act earlier without harm, so a differing step that led directly to one of them is preferred to the first one.
+ * may act earlier without harm, so a similar step that led directly to one of them is preferred to the first one.
  * Owned by the caller. NULL if the runs do not differ, or if no node's step is the cause. */
 json_t *parting_find(const struct trace *, const struct trace *, const uint64_t *evidence, size_t evidence_n);
 

@@ -75,7 +75,10 @@ class DrawnCache(cache.CacheServer):
         self.end_bar_after(key, cache.LEASE_MS)
 
     def on_fill(self, msg):
+        """With the setting leases=off, as in the demo's twin, a fill needs no lease."""
         key, value = msg["body"]["key"], msg["body"]["value"]
+        if not self.node.config.get("leases", True) and key not in self.entries:
+            self.entries[key] = cache.Entry(msg["body"]["token"], self.node.now())
         if self.holds_lease(key, msg["body"]["token"]):
             self.node.log(f"cached key {key} = {value}")
             self.end_bar(key, label="lease")

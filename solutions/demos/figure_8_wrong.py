@@ -6,7 +6,8 @@ class CommitsOldTerm(Drawn):
     rule_size = 2.5  # two leaders commit at the same index
 
     def may_commit(self, index):
-        return True
+        """The demo's twin has the setting, and with it the correct rule."""
+        return super().may_commit(index) if self.node.config.get("current_term_only") else True
 
     def first_entry(self):
         pass

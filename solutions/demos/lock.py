@@ -27,7 +27,12 @@ class DrawnServer(lock.Server):
         super().expire(session)
 
     def is_stale(self, name, token):
+        """With the setting fencing=off, as in the demo's twin, the store accepts a late write."""
         stale, owner = super().is_stale(name, token), self.owners.get(token)
+        if stale and not self.node.config.get("fencing", True):
+            self.items.append(item(f"late{token}", f"late write {token} ACCEPTED", row=STORE, from_=self.node.now(),
+                                   sender=owner, tone=owner, mark="focus"))
+            return False
         label = f"rejected: token {token} < {self.fences[name]}" if stale else f"write {token}: ok"
         self.items.append(item(f"{'rejected' if stale else 'write'}{token}", label, row=STORE, from_=self.node.now(),
                                sender=owner, tone=owner, mark="gone" if stale else None))

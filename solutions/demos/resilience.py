@@ -10,9 +10,16 @@ CALLS, BREAKER, ATTEMPTS = ({"row": row, "rank": rank, "now": True, "min": 0, "m
                             for rank, row in enumerate(("client calls", "n1's breaker", "attempts at n2")))
 
 
+class NoBreaker(resilience.Breaker):
+    """For the demo's twin, which has the setting breaker=off."""
+
+    def record(self, succeeded, is_probe, now):
+        self.failures = 0 if succeeded else self.failures + 1
+
+
 class DrawnGateway(resilience.Gateway):
     def __init__(self, node, breaker):
-        super().__init__(node, breaker)
+        super().__init__(node, breaker if node.config.get("breaker", True) else NoBreaker)
         announce_logs(node, "the breaker")
         self.items = {}       # the calls and attempts so far
         self.began = {}       # a call -> when it arrived, and when its latest attempt was sent

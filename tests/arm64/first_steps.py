@@ -51,8 +51,8 @@ class FirstSteps(LearnerTest):
 
     def test_a_demo_plays_to_its_end(self):
         terminal = self.open_terminal("demo", "split-brain")
-        for step in range(1, 7):
-            terminal.wait(lambda screen: screen.has(f" {step} of 7 ") and screen.has("Press PgDn"), f"step {step}")
+        for step in range(1, 8):
+            terminal.wait(lambda screen: screen.has(f" {step} of 8 ") and screen.has("Press PgDn"), f"step {step}")
             terminal.press("NPage")
         terminal.wait("All five have applied")
         terminal.press("q")

@@ -40,10 +40,15 @@ ok "seen on the screen" bash -c '[ "$(grep -o "★ leader" shown | wc -l)" = 2 ]
 ok "and the cut" bash -c 'grep -q "✗ PARTITION" shown'
 "$build/dlab" demo --notes > notes 2>&1 & notes=$!
 ok "the notes show this step" eventually has 'at most one leader per term' notes
-keys NPage; ok "one commits" shows 'What happens to "banana"?'
+keys NPage; ok "one commits" shows 'reaches three of five'
 ok "the notes follow" eventually has 'The minority side is unavailable' notes
+if [ "$fabric" = sim ]; then
+	ok "the caption waits" shows 'Press PgDn'
+	keys NPage; ok "the twin is revealed" shows 'with CheckQuorum'
+fi
+ok "the next question" shows 'What happens to "banana"?'
 keys 2; ok "all keys work meanwhile" shows 'seq'
-keys 1 NPage; ok "healed" shows 'stepped down'
+keys 1 NPage; ok "healed" shows 'saw the higher term'
 keys NPage; ok "all agree" shows 'All five have applied'
 keys NPage; ok "the end" shows 'The end.'
 ok "one leader is left" bash -c '[ "$(grep -o "★ leader" shown | wc -l)" = 1 ]'
@@ -59,7 +64,7 @@ if [ "$fabric" = sim ]; then
 	keys 1; ok "and it is still there" shows 'When may n'
 	keys ':' 'kill n1,n2,n3' Enter
 	ok "they are dead" shows 'n2 ✗ down'
-	ok "in a branch" shows 'Branch from step 2 of 7'
+	ok "in a branch" shows 'Branch from step 2 of 8'
 	ok "without the script's caption" hasnt_now 'When may n'
 	keys ':' 'save improvised.scenario' Enter; ok "the run is saved as a scenario" shows 'saved the scenario'
 	ok "with the presenter's faults" has 'kill n1,n2,n3' improvised.scenario

@@ -216,8 +216,8 @@ def resumed(t):
 
 
 ROADMAP, QUIT, ASKS = "9 overlay networks", Expect("status=0"), Expect("Quitting stops the live run")
-NEXT_STEP = Expect(" 2 of 7 ")
-SECOND_STEP = (">>>>>", "NPage", until(" 2 of 7 [^$]*Press PgDn"))
+NEXT_STEP = Expect(" 2 of 8 ")
+SECOND_STEP = (">>>>>", "NPage", until(" 2 of 8 [^$]*Press PgDn"))
 BRANCH = ("K", until("BRANCH"))
 
 EXPECTATIONS = {
@@ -226,6 +226,8 @@ EXPECTATIONS = {
     "hint": Expect("hint 1 of"),
     "puzzle-hint": Expect("only a lesson or an unsolved puzzle has hints"),
     "code": Expect("C shows the cluster"),
+    "sides": Expect("the twin: check_quorum=on"),
+    "parting": Expect("have not parted"),
     "move-on": Expect("has not passed yet"),
     "full-run": Expect("Running|did not pass"),
     "build-step": Expect("This step turns these green"),
@@ -260,11 +262,11 @@ EXPECTATIONS = {
                    live=Expect(time_passed)),
     "next": step(1, across=True, demo=NEXT_STEP),
     "previous": step(-1, across=True),
-    "down": step(1, demo=Expect(" 2 of 7 ", Logs=Expect(lambda t: moved(1)(t) and t.after.has(" 2 of 7 "),
+    "down": step(1, demo=Expect(" 2 of 8 ", Logs=Expect(lambda t: moved(1)(t) and t.after.has(" 2 of 8 "),
                                                         first=[*SECOND_STEP, "Up", "Up"]))),
     "up": step(-1),
     "page-down": jump(1, demo=NEXT_STEP),
-    "page-up": jump(-1, demo=Expect(" 1 of 7 ", first=SECOND_STEP)),
+    "page-up": jump(-1, demo=Expect(" 1 of 8 ", first=SECOND_STEP)),
     "first": jump(-1),
     "last": jump(1),
     "enter": Expect(r"event \(Enter", Score=view("Flow"), home=Expect(r", part \w+ \(")),

@@ -153,7 +153,7 @@ def advance(screen, last):
     screen.press(*">" * 6)
     for number in range(2, last + 1):
         screen.press("NPage")
-        pictures.append(picture(screen.wait(f" {number} of 7 ", re.escape(HINT))))
+        pictures.append(picture(screen.wait(f" {number} of 8 ", re.escape(HINT))))
     return pictures
 
 
@@ -163,7 +163,7 @@ def an_earlier_step_branches_and_is_saved(folder):
         screen.press("PPage", *"<" * 4)
         screen.wait(re.escape(fourth))
         screen.press(":", "kill n2", "Enter")
-        text = screen.wait("Branch from step 4 of 7", "term 3")
+        text = screen.wait("Branch from step 4 of 8", "term 3")
         assert "banana" not in text and "Two leaders" not in text, text
         screen.press("Space", "S", "Enter")
         screen.wait("saved the scenario what-if.scenario")

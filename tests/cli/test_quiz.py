@@ -200,7 +200,7 @@ class Quiz(Case):
             terminal.press(":save won.scenario\r")
             terminal.wait(r"It runs your real node: dlab\s+test\s+--scenario\s+won.scenario")
             terminal.press("NPage")
-            terminal.wait("broke no rule")
+            terminal.wait("Here the two part")
             terminal.press("r")
             terminal.wait("Goal: ")
             terminal.press(":quit!\r")

@@ -119,7 +119,8 @@ class Twins(Case):
             self.assertIn(line, lines)
 
     def test_bad_files(self):
-        for text, error in [("lab: raft\nnode: a.py\ntwin: b.py\n", ":4: a twin belongs to a puzzle"),
+        for text, error in [("lab: raft\ntwin: b.py\ncaption: a\ngoal: b\n", ":3: .*needs a flawed `node:`"),
+                            ("lab: raft\ncaption: a\nsides: b | c\n", ":4: sides needs the setting `twin:`"),
                             ("twin: b.py\ncorrect: c.py\n", ":3: .*takes no `correct:`"),
                             ("code: a.py\ndef f():\n", ":2: the lines after `code:`")]:
             (self.folder / "q.scenario").write_text("scenario: 1\n" + text)
@@ -158,8 +159,9 @@ class Twins(Case):
             terminal.wait("Solved: ")
             terminal.press(":save won.scenario\r")
             terminal.wait("A replay broke the rule again")
+            terminal.wait("(?s)the changed node.*the unchanged node")
             terminal.press("NPage")
-            terminal.wait("broke no rule")
+            terminal.wait("(?s)Here the two part: n1 got `generate`.*Solved: ")
             terminal.press(":quit!\r")
             terminal.wait("status=0")
             self.assertIn("sandbox: yes", (self.folder / "won.scenario").read_text())
@@ -169,7 +171,7 @@ class Twins(Case):
             terminal.press("h")
             terminal.wait("after a restart")
             terminal.press("h")
-            terminal.wait("(?s)Press 6.*A solution: `n1 generate`; `crash n1`")
+            terminal.wait("(?s)breaks: uniqueness.*A solution: `n1 generate`; `crash n1`")
             terminal.press(":quit!\r")
             terminal.wait("status=1")
         self.assertEqual(list(self.folder.glob("**/escaped")), [])

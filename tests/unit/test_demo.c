@@ -132,11 +132,14 @@ static void who_goes_on_without_a_second_leader_speaks_of_the_one_there_is(void 
 	demo_go(&s.run);
 	assert_int_equal(s.run.step, 4);
 	demo_go(&s.run);
+	see(&s, 40020);
+	assert_int_equal(s.run.step, 5); /* the twin's caption */
+	demo_go(&s.run);
 	s.run.facts.leads[0] = false;
 	s.run.facts.follows[0] = true;
 	see(&s, 41000);
 	see(&s, 42000);
-	assert_int_equal(s.run.step, 5); /* what it waited for has come, but not what it speaks of */
+	assert_int_equal(s.run.step, 6); /* what it waited for has come, but not what it speaks of */
 	assert_memory_equal(s.run.say, "Normally: n1 saw", 16);
 	end(&s);
 }

@@ -9,13 +9,14 @@
 #include "base/sdk_version.h"
 #include "base/text.h"
 #include "cli/command/cmd.h"
-#include "demos/demo_attack.h"
 #include "demos/demo_place.h"
 #include "demos/demo_session.h"
 #include "judge/play/live/scenario_files.h"
 #include "model/live.h"
 #include "screen/theme.h"
 #include "serve/serve_options.h"
+#include "session/attack.h"
+#include "session/twin_comparison.h"
 #include "app.h"
 #include "demo_transcript.h"
 #include "record.h"
@@ -126,11 +127,10 @@ static int judge_stored_attack(const struct scenario *d, const char *path, bool 
 {
 	struct attack_result result;
 	struct buf text = BUF_EMPTY;
-	struct source *source = source_open(path, e);
-	int rc = source ? demo_judge_attack(d, source, &result, e) : -1;
-	source_close(source);
-	if (rc != 0)
+	if (attack_judge_run(d, path, &result, e) != 0)
 		return -1;
+	if (result.outcome == ATTACK_WON && !check)
+		twin_print_parting(&text, path, NULL, attack_side_names(d));
 	text_add(&text, slice_of(result.text), SIZE_MAX, false);
 	printf("%s\n", buf_cstr(&text));
 	buf_done(&text);
@@ -197,7 +197,8 @@ static int play_on_screen(const struct scenario *d, const struct demo_cluster *c
 {
 	char share[] = "--share", *port = xasprintf("--port=%d", (int)o->port);
 	char *address = o->address ? xasprintf("--bind=%s", o->address) : NULL;
-	char **shared = live_add_words(live_add_words(NULL, (char *[]){ share, port, address, NULL }), cluster->words);
+	char **shared = live_add_words(live_add_words(NULL, (char *[]){ share, port, address, NULL }),
+		cluster->words + cluster->twin_words);
 	int rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster->words, .cwd = cluster->cwd, .demo = d,
 		.shared = o->share ? shared : NULL, .automatic = o->automatic }, e);
 	free(port);
@@ -206,7 +207,7 @@ static int play_on_screen(const struct scenario *d, const struct demo_cluster *c
 	return rc;
 }
 
-static int play(const struct scenario *d, const struct options *o, char *const *command)
+static int play_as_given(const struct scenario *d, const struct options *o, char *const *command)
 {
 	struct err e = { "" };
 	struct demo_cluster cluster;
@@ -218,7 +219,7 @@ static int play(const struct scenario *d, const struct options *o, char *const *
 		return cmd_usage(&cmd_demo, "--share needs the demo of a lab, and no puzzle, socket servers or recorded run");
 	bool lacks_screen = o->check || o->plain || !app_can_draw();
 	int rc = demo_cluster_init(&cluster, d, o->fabric, (uint64_t)(o->seed < 0 ? d->seed : o->seed), command, &e);
-	if (rc == 0 && d->twin && lacks_screen && !o->record.file)
+	if (rc == 0 && scenario_is_judged_by_twin(d) && lacks_screen && !o->record.file)
 		rc = play_puzzle_without_screen(d, &cluster, o->check, o->automatic ? PUZZLE_PART_ALL : PUZZLE_PART_ATTACK, &e);
 	else if (rc == 0 && (o->record.file || lacks_screen))
 		rc = play_without_screen(d, &cluster, o, &e);
@@ -226,6 +227,18 @@ static int play(const struct scenario *d, const struct options *o, char *const *
 		rc = play_on_screen(d, &cluster, o, &e);
 	demo_cluster_done(&cluster);
 	return exit_status(rc, &e);
+}
+
+/* A twin needs sim, and what a demo says about it applies only beside the demo's own node. */
+static int play(const struct scenario *d, const struct options *o, char *const *command)
+{
+	if (!d->twin || d->goal || (is_sim(o) && !command))
+		return play_as_given(d, o, command);
+	struct arena arena = {};
+	const struct scenario single = scenario_without_twin(d, &arena);
+	int rc = play_as_given(&single, o, command);
+	arena_done(&arena);
+	return rc;
 }
 
 static int play_recording(const char *path, const struct options *o)

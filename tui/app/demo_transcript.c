@@ -9,9 +9,12 @@
 #include "demos/demo_clock.h"
 #include "demos/demo_frames.h"
 #include "demos/demo_place.h"
+#include "model/failure_screen.h"
 #include "model/performance.h"
+#include "model/twin_side.h"
 #include "scenario/run_command.h"
 #include "session/attack.h"
+#include "session/twin_comparison.h"
 #include "trace/node_steps.h"
 #include "trace/rows.h"
 #include "verdict/live_report.h"
@@ -99,7 +102,7 @@ static void print_violation(struct transcript *t)
 		return;
 	struct buf text = BUF_EMPTY;
 	json_t *shown = json_deep_copy(violation);
-	if (t->session && t->session->run.demo->twin) /* the twin decides whether there is an excuse */
+	if (t->session && scenario_is_judged_by_twin(t->session->run.demo)) /* the twin decides on any excuse */
 		json_object_del(shown, "assumption");
 	violation_print_summary(&text, shown);
 	json_decref(shown);
@@ -157,6 +160,30 @@ static void print_performance(struct transcript *t, struct script_place place)
 	buf_done(&text);
 }
 
+/* What the dashboard has around the two views. */
+static void print_sides(struct transcript *t, const struct script_step *step)
+{
+	struct dash *d = xcalloc(1, sizeof *d);
+	if (*step->sides && dash_open(d, source_path(t->source), &(struct err){ "" }) == 0 && d->twin) {
+		struct buf replies[2] = {};
+		dash_show_until(d, UINT64_MAX);
+		demo_goto(d, step->begin);
+		struct dash *both[] = { d, twin_side_align(d) };
+		twin_find_replies((struct buf *[]){ &replies[0], &replies[1] }, d);
+		for (int i = 0; i < 2; i++) {
+			const json_t *violation = failure_violation(both[i]);
+			char *line = xasprintf("  %.*s: %s%s%s%s", SLICE_ARG(twin_side_name(step->sides, i)),
+				violation ? "breaks " : TWIN_NO_VIOLATION, json_text(violation, "rule"), replies[i].n ? "; " : "",
+				buf_cstr(&replies[i]));
+			print_line(t, line);
+			free(line);
+			buf_done(&replies[i]);
+		}
+	}
+	dash_close(d);
+	free(d);
+}
+
 static void print_step(struct transcript *t, const struct demo_script *script, size_t index, size_t steps)
 {
 	const struct script_step *step = &script->steps[index];
@@ -164,6 +191,7 @@ static void print_step(struct transcript *t, const struct demo_script *script, s
 	printf("\n%zu of %zu: ", index + 1, steps);
 	print_line(t, step->caption);
 	print_claims(t, &step->finding);
+	print_sides(t, step);
 	if (*step->question)
 		print_line(t, step->question);
 	demo_place_write(&(struct narration){ .title = script->title, .step = (int)index + 1, .steps = (int)steps },

@@ -41,6 +41,8 @@ static bool is_sim(char *const *words)
 	for (; *words && strcmp(*words, "--") != 0; words++) {
 		if (strcmp(*words, "--from") == 0)
 			return true;
+		if (!fabric && starts_with(*words, "--twin"))
+			fabric = "sim";
 		if (strcmp(*words, "--fabric") == 0 || strcmp(*words, "-f") == 0)
 			fabric = words[1];
 		else if (starts_with(*words, "--fabric="))
@@ -224,6 +226,9 @@ static char **words_of_fork(const struct live_control *c, struct script_place pl
 	snprintf(event, sizeof event, "--event=%llu", (unsigned long long)place.seq);
 	char **words = live_add_words(live_add_words(NULL, (char *[]){ from, path, at, event, NULL }), c->serve_words);
 	free(path);
+	for (char **word = c->words; word && *word && strcmp(*word, "--") != 0; word++)
+		if (starts_with(*word, "--twin"))
+			words = live_add_words(words, (char *[]){ word[0], strchr(*word, '=') ? NULL : word[1], NULL });
 	return live_add_words(words, c->command);
 }
 
@@ -361,7 +366,7 @@ int control_send(struct live_control *c, const char *line, struct err *e)
 	bool is_step = strcmp(line, "step") == 0;
 	if (presenter_replays(c->presenter))
 		return err_set(e, "a recorded demo cannot be changed");
-	if (c->puzzle.scenario && c->puzzle.scenario->twin && attack_check_command(slice_of(line), e) != 0)
+	if (scenario_is_judged_by_twin(c->puzzle.scenario) && attack_check_command(slice_of(line), e) != 0)
 		return -1;
 	c->dash->listing = LISTING_STRIP;
 	if (!c->live && (!c->parked || is_step))

@@ -116,7 +116,7 @@ void presenter_return(struct presenter *p)
 	d->view = p->left.view;
 	if (d->live_sim) {
 		if (p->review.active)
-			demo_show_until(d, p->left.place.seq);
+			dash_show_until(d, p->left.place.seq);
 		demo_goto(d, p->left.place);
 		d->playing = p->left.playing;
 		return;

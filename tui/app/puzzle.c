@@ -1,23 +1,21 @@
 #include "puzzle.h"
 
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "base/exit_status.h"
-#include "demos/demo_attack.h"
-#include "demos/demo_cluster.h"
-#include "judge/play/live/scenario_files.h"
+#include "demos/demo_clock.h"
 #include "model/failure_screen.h"
 #include "model/injection.h"
+#include "model/twin_side.h"
 #include "live_control.h"
 
-enum { REPLAY_MOST_S = 10, AFTERMATH_MS = 1000, TURN_MS = 2000 };
+enum { TURN_MS = 2000, AFTERMATH_LIMIT_S = 120 };
+
+#define PARTING_KEY "PgDn shows where the two part. "
 
 void puzzle_done(struct puzzle *z)
 {
-	scenario_free(z->replay);
 	command_free(z->words);
 	free(z->cwd);
 	*z = (struct puzzle){ 0 };
@@ -25,15 +23,34 @@ void puzzle_done(struct puzzle *z)
 
 int puzzle_status(const struct puzzle *z)
 {
-	return z->scenario && z->scenario->twin && !z->was_solved ? EXIT_FAILED : EXIT_PASSED;
+	return scenario_is_judged_by_twin(z->scenario) && !z->was_solved ? EXIT_FAILED : EXIT_PASSED;
+}
+
+/* Once it is solved, the player may look at earlier events. */
+static const json_t *violation_of(const struct live_control *c)
+{
+	const json_t *of_run = json_get(source_live_report(c->dash->source), "violation");
+	return c->puzzle.stage == PUZZLE_SOLVED ? of_run : failure_violation(c->dash);
 }
 
 static bool is_solved(const struct live_control *c)
 {
-	const json_t *violation = failure_violation(c->dash);
 	if (c->puzzle.scenario->twin)
-		return violation && c->puzzle.result.outcome == ATTACK_WON;
-	return violation && !json_get(violation, "assumption");
+		return violation_of(c) && c->puzzle.result.outcome == ATTACK_WON;
+	return violation_of(c) && !json_get(violation_of(c), "assumption");
+}
+
+/* `state` judges both sides, and a later time shows that it has done so. The playhead stays at the violation. */
+static int pass_aftermath(struct live_control *c, struct err *e)
+{
+	if (!c->live)
+		return err_set(e, "the run has ended");
+	live_time_exactly(c->live, live_granted_ns(c->live) + ATTACK_AFTERMATH_MS * NS_PER_MS);
+	if (live_send(c->live, "state", e) != 0)
+		return -1;
+	live_time_exactly(c->live, live_granted_ns(c->live) + 1);
+	return demo_catch_up(c->live, c->dash->source, clock_ns() + AFTERMATH_LIMIT_S * NS_PER_S) ? 0 :
+		err_set(e, "the run does not continue");
 }
 
 /* A run has only one violation, and each undo begins a new run. */
@@ -42,64 +59,14 @@ static void ask_twin(struct live_control *c)
 	struct puzzle *z = &c->puzzle;
 	struct dash *d = c->dash;
 	struct err e = { "" };
-	if (!z->scenario->twin || !failure_violation(d) || z->judged_run == c->stores)
+	if (!z->scenario->twin || !violation_of(c) || z->judged_run == c->stores)
 		return;
 	z->judged_run = c->stores;
-	d->playing = false;
-	dash_say(d, false, "Repeating your commands on %s...", attack_twin_name(z->scenario));
-	c->redraw(c->ctx);
-	d->message[0] = '\0';
-	if (demo_judge_attack(z->scenario, d->source, &z->result, &e) == 0)
+	d->playing = d->follow = false;
+	if (pass_aftermath(c, &e) == 0 && attack_judge_run(z->scenario, source_path(d->source), &z->result, &e) == 0)
 		return;
 	z->result.outcome = ATTACK_UNDECIDED;
-	snprintf(z->result.text, sizeof z->result.text, "Your commands could not be repeated: %.800s.", e.text);
-}
-
-/* --- the replay --- */
-
-/* The commands of the run on the screen, as a demo of one step. */
-static struct scenario *record_attack(struct live_control *c, struct err *e)
-{
-	const struct scenario *puzzle = c->puzzle.scenario;
-	struct demo_script script;
-	script_init(&script, puzzle->title, "", puzzle->speed);
-	script_set_step(&script, 0, &(struct script_step){ .caption = "The same commands now go to correct nodes.",
-		.question = "", .note = "", .view = "", .messages = "", .cells = "", .timers = "" });
-	char *path = xasprintf("%s" SCENARIO_EXTENSION, source_path(c->dash->source));
-	source_reveal(c->dash->source, UINT64_MAX);
-	int rc = source_save(c, &(struct recording){ .lab = puzzle->lab, .script = &script }, path, NULL, e);
-	struct scenario *attack = rc == 0 ? scenario_load(path, e) : NULL;
-	if (rc == 0)
-		unlink(path);
-	free(path);
-	script_done(&script);
-	return attack;
-}
-
-static int start_replay(struct live_control *c, struct err *e)
-{
-	struct puzzle *z = &c->puzzle;
-	struct demo_cluster cluster;
-	struct scenario *replay = record_attack(c, e);
-	if (!replay)
-		return -1;
-	scenario_use_sound_node(replay, z->scenario);
-	replay->actions[replay->actions_n - 1].ns += AFTERMATH_MS * NS_PER_MS; /* a saved run ends with a wait */
-	replay->speed = fmax(replay->speed, round((double)dash_present_ns(c->dash) / (double)NS_PER_S / REPLAY_MOST_S));
-	int rc = demo_cluster_init(&cluster, replay, "sim", (uint64_t)replay->seed, NULL, e);
-	if (rc == 0)
-		rc = control_start(c, cluster.words, cluster.cwd, e);
-	demo_cluster_done(&cluster);
-	if (rc != 0) {
-		scenario_free(replay);
-		return -1;
-	}
-	c->dash->view = VIEW_CLUSTER;
-	presenter_begin(c->presenter, replay, c->live);
-	presenter_key(c->presenter, 1);
-	z->replay = replay;
-	z->stage = PUZZLE_REPLAY;
-	return 0;
+	snprintf(z->result.text, sizeof z->result.text, "Your attack could not be judged: %.800s.", e.text);
 }
 
 /* --- keys --- */
@@ -118,14 +85,12 @@ static int start_solution(struct live_control *c, struct err *e)
 int puzzle_return(struct live_control *c, struct err *e)
 {
 	struct puzzle *z = &c->puzzle;
-	if (z->stage != PUZZLE_SOLUTION && z->stage != PUZZLE_REPLAY)
+	if (z->stage != PUZZLE_SOLUTION)
 		return control_return(c, e);
 	if (control_start(c, z->words, z->cwd, e) != 0)
 		return -1;
 	c->dash->view = VIEW_CLUSTER;
 	presenter_begin(c->presenter, z->scenario, c->live);
-	scenario_free(z->replay);
-	z->replay = NULL;
 	z->stage = PUZZLE_SETUP;
 	return 0;
 }
@@ -145,8 +110,8 @@ bool puzzle_key(struct live_control *c, int by)
 	else if (z->stage == PUZZLE_ATTACK && by >= 0)
 		rc = start_solution(c, &e);
 	else if (by > 0 && (z->stage == PUZZLE_SOLVED || solution_is_over))
-		rc = start_replay(c, &e);
-	else if (z->stage == PUZZLE_SOLUTION || z->stage == PUZZLE_REPLAY)
+		twin_key_parting(c->dash, "");
+	else if (z->stage == PUZZLE_SOLUTION)
 		return by == 0;
 	if (rc != 0)
 		dash_say(c->dash, true, "%s", e.text);
@@ -186,14 +151,28 @@ static void caption_success(struct live_control *c)
 {
 	struct puzzle *z = &c->puzzle;
 	const struct scenario *s = z->scenario;
-	char *text = xasprintf("%s %s", z->result.text, s->steps[s->steps_n - 1].note);
+	char note[DEMO_TEXT_MAX];
+	print_text(note, &c->presenter->run, s->steps[s->steps_n - 1].note);
 	if (s->twin)
-		print_text(z->say, &c->presenter->run, text);
+		snprintf(z->say, sizeof z->say, "%.500s %.600s", z->result.text, note);
 	else
-		snprintf(z->say, sizeof z->say, "Solved: %.300s.", json_text(failure_violation(c->dash), "seen"));
-	free(text);
-	snprintf(z->gate, sizeof z->gate, "PgDn repeats your attack on correct nodes. S saves it as a test. q quits.");
+		snprintf(z->say, sizeof z->say, "Solved: %.300s. %.600s", json_text(violation_of(c), "seen"), note);
+	snprintf(z->gate, sizeof z->gate, "%sS saves your attack as a test. q quits.", c->dash->twin ? PARTING_KEY : "");
 	z->was_solved = true;
+}
+
+/* As a player would type them, separated by semicolons. */
+static void print_commands(struct buf *b, const struct scenario *s, size_t step)
+{
+	const char *separator = "";
+	for (size_t i = s->steps[step].first; i < s->steps[step].end; i++) {
+		const struct scenario_action *a = &s->actions[i];
+		if (a->kind == ACTION_EXPECT || ((a->kind == ACTION_GO || a->kind == ACTION_HOLD) && a->ns <= 1))
+			continue;
+		bool is_command = a->kind != ACTION_WAIT && a->kind != ACTION_HOLD;
+		buf_printf(b, is_command ? "%s`%s`" : "%s%s", separator, a->text);
+		separator = "; ";
+	}
 }
 
 /* The goal's caption says nothing about the solution's first commands. */
@@ -202,23 +181,10 @@ static void caption_solution(struct live_control *c)
 	struct puzzle *z = &c->puzzle;
 	struct buf text = BUF_EMPTY;
 	buf_str(&text, "A solution: ");
-	demo_print_commands(&text, z->scenario, z->scenario->goal_step);
+	print_commands(&text, z->scenario, z->scenario->goal_step);
 	print_text(z->say, &c->presenter->run, buf_cstr(&text));
 	c->dash->narration.say = z->say;
 	buf_done(&text);
-}
-
-static void caption_end_of_replay(struct live_control *c)
-{
-	struct puzzle *z = &c->puzzle;
-	bool has_survived = !json_get(source_live_report(c->dash->source), "violation");
-	const struct scenario_step *last = &z->scenario->steps[z->scenario->steps_n - 1];
-	if (has_survived)
-		snprintf(z->say, sizeof z->say, "The correct nodes got the same commands, and broke no rule. %s", last->note);
-	else
-		snprintf(z->say, sizeof z->say, "These nodes have broken a rule too.");
-	snprintf(z->gate, sizeof z->gate, "The end. q quits%s.",
-		z->scenario->command ? "" : ", and `dlab demo` lists the other puzzles");
 }
 
 /* --- time --- */
@@ -298,7 +264,7 @@ bool puzzle_tick(struct live_control *c)
 	struct puzzle *z = &c->puzzle;
 	struct narration *n = &c->dash->narration;
 	const struct demo_run *r = &c->presenter->run;
-	if (z->scenario && r->demo != (z->replay ? z->replay : z->scenario))
+	if (z->scenario && r->demo != z->scenario)
 		puzzle_done(z);
 	if (!z->scenario && r->demo && r->demo->goal && c->dash->live_sim && c->cwd)
 		*z = (struct puzzle){ r->demo, .words = live_add_words(NULL, c->words), .cwd = xstrdup(c->cwd) };
@@ -312,15 +278,16 @@ bool puzzle_tick(struct live_control *c)
 		start_solution(c, &(struct err){ "" });
 	if (z->stage == PUZZLE_ATTACK || z->stage == PUZZLE_SOLVED)
 		follow_attack(c);
-	if (z->stage == PUZZLE_REPLAY && is_over)
-		caption_end_of_replay(c);
 	if (z->stage == PUZZLE_SOLUTION && !n->branch && (size_t)n->step == z->scenario->goal_step + 1)
 		caption_solution(c);
 	if (z->stage == PUZZLE_SOLUTION && is_over)
-		n->gate = "PgDn repeats this attack on correct nodes. r lets you try again.";
-	if (z->stage == PUZZLE_ATTACK || z->stage == PUZZLE_SOLVED || (z->stage == PUZZLE_REPLAY && is_over)) {
+		n->gate = c->dash->twin ? PARTING_KEY "r lets you try again." : "r lets you try again.";
+	if (z->stage == PUZZLE_ATTACK || z->stage == PUZZLE_SOLVED) {
 		n->say = z->say;
 		n->gate = z->gate;
 	}
+	bool reveals = z->stage == PUZZLE_SOLVED || is_over || (z->scenario->twin && failure_violation(c->dash));
+	if (reveals || z->stage == PUZZLE_ATTACK)
+		n->sides = reveals || c->dash->sides != SIDES_USUAL ? attack_side_names(z->scenario) : "";
 	return before != hash_bytes(hash_bytes(0, z->say, strlen(z->say)), z->gate, strlen(z->gate));
 }

@@ -1,11 +1,11 @@
 /* puzzle.h - a demo with a `goal:`, in which the learner has to break a rule of a flawed node.
  *
  * The steps before the goal set the cluster up, and the remaining ones are the solution. At the goal, the dashboard
- * opens a branch (live_control.h). The lab's live checks decide whether an attack has succeeded, and the same
- * commands are then played on the correct node. If the puzzle has a twin, that node must also survive them (attack.h).
+ * opens a branch (live_control.h). The lab's live checks decide whether an attack has succeeded. The correct node runs
+ * as a twin all the time, and is revealed then. If the puzzle has `twin:`, that node must also survive (attack.h).
  *
- *   SETUP --> ATTACK --a rule is broken--> SOLVED --PgDn--> REPLAY
- *               `--h, h--> SOLUTION --its end, PgDn----------'    */
+ *   SETUP --> ATTACK --a rule is broken--> SOLVED
+ *               `--h, h--> SOLUTION                  */
 #ifndef DLAB_PUZZLE_H
 #define DLAB_PUZZLE_H
 
@@ -14,12 +14,11 @@
 
 struct live_control;
 
-enum puzzle_stage { PUZZLE_SETUP, PUZZLE_ATTACK, PUZZLE_SOLVED, PUZZLE_SOLUTION, PUZZLE_REPLAY };
+enum puzzle_stage { PUZZLE_SETUP, PUZZLE_ATTACK, PUZZLE_SOLVED, PUZZLE_SOLUTION };
 
 /* All zero: no puzzle. */
 struct puzzle {
 	const struct scenario *scenario; /* borrowed */
-	struct scenario *replay;         /* owned; or NULL */
 	char **words, *cwd;              /* owned; with which its cluster was started */
 	enum puzzle_stage stage;
 	int64_t turn_end_ns;             /* where time last stopped to wait for the player */
@@ -36,7 +35,7 @@ bool puzzle_tick(struct live_control *);
 /* The key for a demo's next step (by > 0), its previous step (by < 0) or a hint (0).
  * False if the demo should take it. */
 bool puzzle_key(struct live_control *, int by);
-/* The key for leaving a branch. Once the solution or the replay has begun, it starts the puzzle again. */
+/* The key for leaving a branch. Once the solution has begun, it starts the puzzle again. */
 [[nodiscard]] int puzzle_return(struct live_control *, struct err *);
 /* The exit status: EXIT_FAILED if a puzzle with a twin has not been solved. */
 int puzzle_status(const struct puzzle *);

@@ -1,9 +1,12 @@
 #include "demo.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "scenario/run_command.h"
+#include "session/attack.h"
 #include "session/fault_refusal.h"
+#include "trace/store/store_twin.h"
 #include "demo_frames.h"
 
 enum { LATE_MS = 3000, EFFECT_MS = 200 };
@@ -34,11 +37,13 @@ static void say(struct demo_run *r, bool missed)
 	bool doubtful = r->astray || claims_broken(r, CLAIMS_OWN);
 	fill_in(r, r->say, missed ? "Not this time. Normally: " : doubtful ? "Normally: " : "", step->caption, "");
 	r->astray |= missed;
+	bool ends_puzzle = r->demo->goal && (size_t)r->step + 1 == r->demo->steps_n && (size_t)r->step > r->demo->goal_step;
 	fill_in(r, r->notes, "", step->note, "");
 	fill_in(r, r->gate, "", step->question ? step->question : "", "");
 	script_set_step(&r->script, (size_t)r->step, &(struct script_step){ .caption = r->say, .question = r->gate,
 		.note = r->notes, .view = step->view, .messages = step->labels.messages, .cells = step->labels.cells,
 		.timers = step->labels.timers, .finding = r->astray ? (struct script_finding){ 0 } : r->marks.finding,
+		.sides = ends_puzzle && !step->sides ? attack_side_names(r->demo) : step->sides,
 		.begin = { r->seen, r->facts.now_ns } });
 	if (!r->marks.finding.subject) /* only a table stays for later captions */
 		r->marks.finding.claims_n = 0;
@@ -181,14 +186,17 @@ static bool run_actions(struct demo_run *r)
 
 /* --- steps --- */
 
-/* The expectations at the start of a step are about its caption, so they still see the previous step's replies. */
+/* The expectations at the start of a step are about its caption, so they still see the previous step's replies.
+ * So do those of a step that shows the twin, if the caption before it was about the same moment. */
 static void play(struct demo_run *r)
 {
 	r->phase = DEMO_PLAYING;
 	r->action = step_of(r)->first;
 	while (action_of(r)->kind == ACTION_EXPECT && passes(r, action_of(r)))
 		r->action++;
-	if (action_of(r)->kind != ACTION_EXPECT)
+	bool precedes_twin = (size_t)r->step + 1 < r->demo->steps_n && step_of(r)[1].sides;
+	bool is_idle = action_of(r)->kind == ACTION_HOLD && r->action + 1 == step_of(r)->end;
+	if (action_of(r)->kind != ACTION_EXPECT && !(precedes_twin && is_idle))
 		facts_forget_replies(&r->facts);
 	run_actions(r);
 }
@@ -227,6 +235,11 @@ void demo_begin(struct demo_run *r, const struct scenario *d, int (*send)(void *
 
 void demo_begin_at(struct demo_run *r, struct source *s)
 {
+	char *twin_path = store_twin_path(source_path(s));
+	r->twin = r->demo->twin ? source_open(twin_path, &(struct err){ "" }) : NULL;
+	free(twin_path);
+	if (r->twin)
+		facts_init(r->facts.twin = xmalloc(sizeof *r->facts.twin), &r->demo->lanes);
 	r->exact = true;
 	demo_see(r, s, source_count(s), r->demo->from ? source_reached_ns(s) : 0);
 	say(r, false);
@@ -235,6 +248,7 @@ void demo_begin_at(struct demo_run *r, struct source *s)
 void demo_end(struct demo_run *r)
 {
 	facts_done(&r->facts);
+	source_close(r->twin);
 	script_done(&r->script);
 	*r = (struct demo_run){ 0 };
 }
@@ -438,6 +452,16 @@ int demo_explain_failure(const struct demo_run *r, struct err *e)
 		(double)step_of(r)->timeout_ms / 1000);
 }
 
+/* The twin's file is never behind the first one. */
+static void see_twin(struct demo_run *r)
+{
+	source_refresh(r->twin);
+	for (const struct event *e; (e = source_at(r->twin, r->twin_seen + 1)) && e->t_ns <= r->facts.now_ns; r->twin_seen++)
+		facts_add(r->facts.twin, r->twin, e);
+	r->facts.twin->now_ns = r->facts.now_ns;
+	facts_measure(r->facts.twin, r->twin, r->twin_seen);
+}
+
 bool demo_see(struct demo_run *r, struct source *s, uint64_t seq, int64_t now_ns)
 {
 	while (r->seen < seq) {
@@ -452,5 +476,7 @@ bool demo_see(struct demo_run *r, struct source *s, uint64_t seq, int64_t now_ns
 	if (now_ns > r->facts.now_ns)
 		r->facts.now_ns = now_ns;
 	facts_measure(&r->facts, s, r->seen);
+	if (r->twin)
+		see_twin(r);
 	return look(r);
 }

@@ -54,6 +54,8 @@ struct demo_run {
 	char say[DEMO_TEXT_MAX], notes[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
 	struct demo_script script; /* owned; the steps so far */
 	struct demo_facts facts;
+	struct source *twin;  /* owned; the run that facts.twin is about, or NULL */
+	uint64_t twin_seen;
 	struct demo_marks marks;
 	struct err refusal;   /* set by demo_begin_at if the Docker engine's kernel lacks one of its faults */
 	int (*send)(void *ctx, const char *line); /* to the live run */

@@ -156,6 +156,7 @@ static char *recording_of_folder(const struct scenario *s)
 	char *solution = xasprintf("%s/" LAB_SOLUTION, registry_folder(s->lab));
 	struct err ignored;
 	bool can_run = server_lab_of(s) ? !demo_lacks_servers(s, &ignored) : s->node || s->command || file_exists(solution);
+	can_run &= !s->twin || strcmp(s->twin, "reference") != 0 || file_exists(solution);
 	free(solution);
 	return can_run || !slice_is(slice_of(strrchr(s->path, '/')), "/demo.scenario") ? NULL : beside_file(s, "demo.db");
 }
@@ -225,6 +226,42 @@ static int use_sandbox(struct demo_cluster *c, const struct scenario *s, struct 
 	return lab_search_restrict((const char *[]){ s->lab ? registry_folder(s->lab) : NULL, NULL }, e);
 }
 
+/* Owned; NULL and an error. */
+static char *twin_command(const struct scenario *s, const char *file, struct err *e)
+{
+	struct demo_cluster c = { 0 };
+	struct scenario twin = *s;
+	struct buf command = BUF_EMPTY;
+	twin.node = file;
+	twin.command = NULL;
+	twin.line[SETTING_NODE] = s->line[s->twin ? SETTING_TWIN : SETTING_CORRECT];
+	if (add_node(&c, &twin, NULL, e) == 0) {
+		buf_printf(&command, "%s ", c.words[0]);
+		command_print_word(&command, c.words[1]);
+	}
+	demo_cluster_done(&c);
+	return command.s;
+}
+
+/* A puzzle without `twin:` is judged without one, so it can be played even if its correct node is not installed. */
+static int add_twin(struct demo_cluster *c, const struct scenario *s, struct err *e)
+{
+	char *word = NULL;
+	if (s->twin && (strchr(s->twin, '=') || strcmp(s->twin, "reference") == 0))
+		word = xstrdup(s->twin);
+	else if (!s->twin || !(s->command || server_lab_of(s)))
+		word = server_lab_of(s) ? NULL : twin_command(s, s->twin ? s->twin : s->correct, e);
+	else if (!(word = beside_file(s, s->twin)))
+		scenario_error(s, s->line[SETTING_TWIN], e, "there is no folder %s", s->twin);
+	if (!word)
+		return s->twin ? -1 : 0;
+	add_word(c, xstrdup("--as-demo"));
+	add_word(c, xasprintf("--twin=%s", word));
+	c->twin_words = c->words_n;
+	free(word);
+	return 0;
+}
+
 int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const char *fabric, uint64_t seed,
 	char *const *command, struct err *e)
 {
@@ -233,6 +270,8 @@ int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const ch
 		return -1;
 	if (s->from)
 		return use_stored_run(c, s, fabric, command, e);
+	if ((s->twin || s->goal) && strcmp(fabric, "sim") == 0 && add_twin(c, s, e) != 0)
+		return -1;
 	if (s->set) {
 		add_word(c, xstrdup("--set"));
 		add_word(c, xstrdup(s->set));

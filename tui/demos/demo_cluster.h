@@ -7,6 +7,7 @@
 struct demo_cluster {
 	char **words; /* owned; the arguments of `dlab run`, ended by NULL */
 	size_t words_n, words_cap;
+	size_t twin_words; /* how many at the start are about its twin */
 	char *cwd;    /* owned; where it starts. On docker, this folder is what the nodes see */
 };
 

@@ -18,6 +18,9 @@ void facts_init(struct demo_facts *f, const struct lanes *lanes)
 
 void facts_done(struct demo_facts *f)
 {
+	if (f->twin)
+		facts_done(f->twin);
+	free(f->twin);
 	if (f->board)
 		board_done(f->board);
 	free(f->board);
@@ -37,6 +40,8 @@ void facts_forget_replies(struct demo_facts *f)
 	f->answer.n = 0;
 	f->client = LANE_NONE;
 	f->client_answered = false;
+	if (f->twin)
+		facts_forget_replies(f->twin);
 }
 
 /* The run records a fault's full form. For a short form, only the verb of that is known here. */
@@ -303,11 +308,13 @@ static bool holds(const struct demo_facts *f, const struct condition *c, const s
 
 bool facts_satisfy(const struct demo_facts *f, const struct condition *c, struct variables *v)
 {
+	if (c->of_twin && !(f = f->twin))
+		return true;
 	struct buf text = BUF_EMPTY;
 	variables_expand(&text, v, f->lanes, c->text);
 	bool held = holds(f, c, v, buf_cstr(&text));
 	buf_done(&text);
-	if (!held || c->negated)
+	if (!held || c->negated || c->of_twin)
 		return held != c->negated;
 	if (c->kind == CONDITION_LEADER)
 		variables_bind_leader(v, f->lanes, facts_leader(f));
@@ -318,7 +325,7 @@ bool facts_satisfy(const struct demo_facts *f, const struct condition *c, struct
 
 const char *facts_instead(const struct demo_facts *f, const struct condition *c, const struct variables *v)
 {
-	if (c->negated)
+	if (c->negated || c->of_twin)
 		return NULL;
 	if (c->kind == CONDITION_TWO_LEADERS && has_new_leader(f, v, false) && !has_new_leader(f, v, true))
 		return "There is a new leader, but $A no longer claims to lead";

@@ -62,6 +62,7 @@ struct demo_facts {
 	struct survey *survey;     /* owned; NULL until a node is slow */
 	struct performance performance;
 	int64_t now_ns;
+	struct demo_facts *twin;   /* owned; NULL unless the demo has a twin */
 };
 
 void facts_init(struct demo_facts *, const struct lanes *);

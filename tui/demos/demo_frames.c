@@ -33,10 +33,12 @@ void demo_show_step(struct dash *d, const struct demo_script *s, size_t step)
 		d->view = d->pane ? VIEW_TIMELINE : view_named(name);
 		d->scroll = 0;
 	}
+	if (strcmp(d->narration.sides ? d->narration.sides : "", s->steps[step].sides) != 0)
+		d->sides = SIDES_USUAL;
 	d->narration = (struct narration){ .title = s->title, .say = s->steps[step].caption,
 		.gate = s->steps[step].question, .keys = DEMO_GATE_KEYS, .step = (int)step + 1, .steps = (int)s->steps_n,
 		.labels = { s->steps[step].messages, s->steps[step].cells, s->steps[step].timers }, .script = s,
-		.since = subject_begin(s, &s->steps[step]) };
+		.sides = s->steps[step].sides, .since = subject_begin(s, &s->steps[step]) };
 }
 
 void demo_goto(struct dash *d, struct script_place place)
@@ -45,22 +47,10 @@ void demo_goto(struct dash *d, struct script_place place)
 	d->t_ns = place.t_ns;
 }
 
-void demo_show_until(struct dash *d, uint64_t seq)
-{
-	if (seq < source_count(d->source)) {
-		source_hide_all(d->source);
-		survey_done(&d->survey);
-		survey_init(&d->survey, source_lanes(d->source));
-	}
-	source_reveal(d->source, seq);
-	while (survey_go(&d->survey, d->source, NS_PER_S))
-		;
-}
-
 void demo_show_place(struct dash *d, const struct demo_script *s, size_t step, struct script_place place)
 {
 	const struct script_place begin = s->steps[step].begin;
-	demo_show_until(d, place.seq);
+	dash_show_until(d, place.seq);
 	demo_show_step(d, s, step);
 	demo_goto(d, place);
 	d->follow = false;

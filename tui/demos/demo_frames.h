@@ -13,9 +13,7 @@
 void demo_show_step(struct dash *, const struct demo_script *, size_t step);
 /* Moves the playhead. */
 void demo_goto(struct dash *, struct script_place);
-/* Hides the events after `seq` from all views, as they were hidden when the run stood there. */
-void demo_show_until(struct dash *, uint64_t seq);
-/* All three, for a stored run, whose later events are hidden as they were when it was live. The step counts as
+/* Both, for a stored run, whose later events are hidden as they were when it was live. The step counts as
  * playing unless the place is where it begins. */
 void demo_show_place(struct dash *, const struct demo_script *, size_t step, struct script_place);
 /* The same for the end of the last step. */

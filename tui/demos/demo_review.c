@@ -21,7 +21,7 @@ static void return_to_present(struct demo_review *v, struct dash *d)
 {
 	v->active = false;
 	d->message[0] = '\0';
-	demo_show_until(d, UINT64_MAX);
+	dash_show_until(d, UINT64_MAX);
 	move_playhead(d, v->present);
 }
 
@@ -41,7 +41,7 @@ void review_move(struct demo_review *v, const struct demo_run *r, struct dash *d
 	v->active = true;
 	show_step(v, r, d, step);
 	if (d->live_sim) /* in real time, the run was ahead of the caption the first time too */
-		demo_show_until(d, r->script.steps[step].begin.seq);
+		dash_show_until(d, r->script.steps[step].begin.seq);
 	move_playhead(d, r->script.steps[step].begin);
 	dash_say(d, false, "An earlier step. Space replays from here.");
 }

@@ -7,6 +7,7 @@
 
 #include "cli/command/cmd.h"
 #include "model/excerpt.h"
+#include "session/attack.h"
 #include "trace/store/store_meta.h"
 #include "demo.h"
 #include "demo_clock.h"
@@ -134,6 +135,8 @@ int session_finish(struct demo_session *s, struct err *e)
 	int rc = outcome(s, e);
 	if (rc >= 0)
 		warn_of_refusals(s->live);
+	if (rc >= 0 && scenario_is_judged_by_twin(s->run.demo))
+		live_time_exactly(s->live, live_granted_ns(s->live) + ATTACK_AFTERMATH_MS * NS_PER_MS);
 	stop_run(s);
 	int stored = demo_store_script(&s->run, s->path, rc == EXIT_PASSED ? e : &ignored);
 	return rc == EXIT_PASSED ? stored : rc;

@@ -15,6 +15,7 @@
 #include "model/own_cluster.h"
 #include "model/own_code.h"
 #include "model/sharing.h"
+#include "model/twin_side.h"
 #include "scenario/scenario_syntax.h"
 #include "screen/theme.h"
 #include "vtime/time_units.h"
@@ -1025,6 +1026,8 @@ const struct action all_actions[] = {
 	{ "slower", { '<' }, "<", RUN_VIEWS, NULL, "halve the playback speed", do_slower },
 	{ "faster", { '>' }, ">", RUN_VIEWS, "faster", "double the playback speed", do_faster },
 	{ "follow", { 'F' }, "F", RUN_VIEWS | ACTION_SWITCH, NULL, "follow the latest event of a run in progress", do_follow },
+	{ "sides", { '|' }, "|", RUN_VIEWS, "sides", "with a twin: both sides, the twin, or the first", twin_key_sides },
+	{ "parting", { '=' }, "=", RUN_VIEWS, "parting", "go to the step at which the twin parts", twin_key_parting },
 	{ "puzzle-hint", { 'h' }, "h", RUN_VIEWS | ACTION_DEMO, NULL, "a puzzle's hint; again: a solution",
 	  do_puzzle_hint },
 	{ "code", { 'C' }, "C", RUN_VIEWS | ACTION_SWITCH | ACTION_DEMO, NULL, "the puzzle's code, or the cluster", do_code },
@@ -1154,7 +1157,9 @@ bool action_is_offered(struct dash *d, const struct action *a)
 		lacks |= ACTION_NO_MIT;
 	bool lacks_run = !d->source && (!(screens_of(a) & ~RUN_VIEWS) || (a->key[0] >= '1' && a->key[0] <= '8'));
 	bool is_load = a->fn == do_load || a->fn == load_key_more || a->fn == load_key_fewer;
-	if (is_load ? dash_has_twin(d) : a->fn == do_code && !dash_has_listing(d))
+	if (is_load ? dash_is_judged_by_twin(d) : a->fn == do_code && !dash_has_listing(d))
+		return false;
+	if (!d->twin && (a->fn == twin_key_sides || a->fn == twin_key_parting))
 		return false;
 	return action_is_here(d, a) && !(a->views & lacks) && !lacks_run;
 }

@@ -17,6 +17,7 @@
 #include "failure_screen.h"
 #include "lesson.h"
 #include "list.h"
+#include "twin_side.h"
 
 enum { SURVEY_SLICE_MS = 20, REPEAT_LOOK_BACK = 512, ACTIVITY_LOOK_BACK = 4096 };
 
@@ -48,6 +49,7 @@ void dash_init(struct dash *d, bool ascii)
 
 void dash_close(struct dash *d)
 {
+	twin_side_close(d);
 	source_close(d->source);
 	survey_done(&d->survey);
 	points_done(&d->points);
@@ -142,6 +144,7 @@ int dash_open(struct dash *d, const char *path, struct err *e)
 	if (d->view == VIEW_HOME || d->view == VIEW_GUIDE)
 		d->view = VIEW_FLOW;
 	go_to_outcome(d);
+	twin_side_refresh(d);
 	return 0;
 }
 
@@ -215,6 +218,18 @@ void dash_goto(struct dash *d, uint64_t seq)
 	d->moment_known = false;
 }
 
+void dash_show_until(struct dash *d, uint64_t seq)
+{
+	if (seq < source_count(d->source)) {
+		source_hide_all(d->source);
+		survey_done(&d->survey);
+		survey_init(&d->survey, source_lanes(d->source));
+	}
+	source_reveal(d->source, seq);
+	while (survey_go(&d->survey, d->source, NS_PER_S))
+		;
+}
+
 int64_t dash_present_ns(const struct dash *d)
 {
 	int64_t end_ns = dash_end_ns(d), reached_ns = d->live ? source_reached_ns(d->source) : 0;
@@ -264,6 +279,7 @@ bool dash_tick(struct dash *d, int64_t dt_ns)
 	if (!d->source)
 		return false;
 	bool changed = refresh(d);
+	changed |= twin_side_refresh(d);
 	uint64_t seen = d->survey.seen;
 	survey_go(&d->survey, d->source, SURVEY_SLICE_MS * NS_PER_MS);
 	changed |= d->survey.seen != seen;
@@ -307,7 +323,7 @@ bool dash_shows_listing(const struct dash *d)
 	return dash_has_listing(d) && d->listing != LISTING_STRIP;
 }
 
-bool dash_has_twin(const struct dash *d)
+bool dash_is_judged_by_twin(const struct dash *d)
 {
-	return d->demo && d->demo->twin;
+	return scenario_is_judged_by_twin(d->demo);
 }

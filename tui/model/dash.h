@@ -37,6 +37,8 @@ enum view {
 enum prompt_kind { PROMPT_NONE, PROMPT_COMMAND, PROMPT_FIND, PROMPT_FILTER, PROMPT_SURE };
 /* How a puzzle's function is shown: only around its changed lines, or in place of the view. */
 enum listing_mode { LISTING_STRIP, LISTING_OPEN, LISTING_SCROLLED };
+/* Of a run with a twin. Usually both are shown, but in a demo only where a step says so. */
+enum sides { SIDES_USUAL, SIDES_BOTH, SIDES_TWIN, SIDES_FIRST };
 enum { MIN_W = 60, MIN_H = 20, LIST_ROW_UNSET = -1 };
 
 struct dash;
@@ -87,6 +89,7 @@ struct narration {
 	int step, steps;
 	const char *keys; /* how to continue; NULL while the step plays */
 	struct label_lists labels; /* what Network and Flow show */
+	const char *sides; /* as in a scenario's `sides:`; NULL or "": the twin stays hidden */
 	struct script_place since; /* Flow's diagram and the plot leave out what came before */
 	const struct demo_script *script; /* borrowed; for the claims of its steps */
 	bool branch;      /* the presenter has left the script at `step` */
@@ -126,6 +129,8 @@ struct dash {
 	const struct scenario *listed; /* borrowed; whose code and story are shown, even with a recording; or NULL */
 
 	struct source *source;      /* owned; NULL: no run */
+	struct twin_side *twin;     /* owned; NULL: the run has none */
+	enum sides sides;
 	struct survey survey;
 	struct points points;       /* found when Operations is shown */
 	bool live, live_sim;        /* another process is at it, and takes lines; on sim its time goes as far as we let it */
@@ -195,6 +200,8 @@ void dash_close(struct dash *);
 bool dash_tick(struct dash *, int64_t dt_ns);
 /* Chooses an event; 0 is before the first. */
 void dash_goto(struct dash *, uint64_t seq);
+/* Hides the events after `seq` from all views, as they were hidden when the run stood there. */
+void dash_show_until(struct dash *, uint64_t seq);
 /* The last reply or report, or else the last message. Later events only stop the nodes. */
 uint64_t dash_last_activity(const struct dash *);
 /* How far the run has come, which in a live run may be after its last event. */
@@ -220,7 +227,7 @@ static inline bool dash_is_improvised(const struct dash *d)
 bool dash_has_listing(const struct dash *);
 bool dash_shows_listing(const struct dash *);
 /* The demo is a puzzle that attack.h judges. */
-bool dash_has_twin(const struct dash *);
+bool dash_is_judged_by_twin(const struct dash *);
 /* The look that marks the selected node's name; 0 for another node. */
 static inline int dash_selection_look(const struct dash *d, int node)
 {

@@ -27,7 +27,7 @@ bool inject_is_possible(struct dash *d)
 
 bool inject_has_exact_times(const struct dash *d)
 {
-	return dash_has_twin(d) && d->demo->line[SETTING_CLIENTS] && !d->demo->clients;
+	return dash_is_judged_by_twin(d) && d->demo->line[SETTING_CLIENTS] && !d->demo->clients;
 }
 
 static const struct event *event_at(void *source, uint64_t seq)

@@ -318,6 +318,11 @@ void source_hide_all(struct source *s)
 	s->count = 0;
 }
 
+bool source_hides_events(const struct source *s)
+{
+	return s->hidden > 0;
+}
+
 void source_reveal(struct source *s, uint64_t seq)
 {
 	uint64_t more = seq <= s->count ? 0 : seq - s->count < s->hidden ? seq - s->count : s->hidden;

@@ -51,6 +51,7 @@ bool source_packet(struct source *, const struct event *, struct packet_message 
 uint64_t source_seek(struct source *, int64_t t_ns);
 /* Makes a run look like a live one that has no events yet. While any is hidden, source_refresh finds no more. */
 void source_hide_all(struct source *);
+bool source_hides_events(const struct source *);
 /* Makes the events up to `seq` visible. */
 void source_reveal(struct source *, uint64_t seq);
 /* As source_seek, but among the hidden events too. */

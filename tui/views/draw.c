@@ -27,9 +27,9 @@
 #include "view_findings.h"
 #include "view_list.h"
 #include "view_performance.h"
-#include "view_wide.h"
+#include "view_twin.h"
 
-enum { BOX_H = 6, BOX_MOST = 8, TESTS_W = 30, FAILURE_W = 100, FAULT_LINES_MOST = 3 };
+enum { BOX_H = 6, BOX_MOST = 8, TESTS_W = 30, FAILURE_W = 100, FAULT_LINES_MOST = 3, TWIN_ROOMY_H = 30 };
 
 static void print_live(struct buf *b, const struct dash *d)
 {
@@ -202,10 +202,10 @@ static int gate_lines(const struct narration *n, int columns)
 }
 
 /* The box grows in a narrow window, where its text needs more lines. */
-static int narration_height(const struct narration *n, int w)
+static int narration_height(const struct narration *n, int w, bool is_tight)
 {
 	int h = n->say ? 2 + grid_count_lines(slice_of(n->say), w - 4) + gate_lines(n, w - 4) : 0;
-	int least = w < WIDE_MIN_W ? BOX_H : BOX_H - 1;
+	int least = is_tight ? 0 : w < WIDE_MIN_W ? BOX_H : BOX_H - 1;
 	return !n->say ? 0 : h < least ? least : h > BOX_MOST ? BOX_MOST : h;
 }
 
@@ -214,11 +214,11 @@ static int tallest_narration(const struct dash *d, int w)
 {
 	const struct demo_script *script = d->narration.script;
 	size_t steps = d->demo ? d->demo->steps_n : script ? script->steps_n : 0;
-	int most = narration_height(&d->narration, w);
+	int most = narration_height(&d->narration, w, false);
 	for (size_t i = 0; i < steps && d->narration.say; i++) {
 		struct narration n = { .say = d->demo ? d->demo->steps[i].caption : script->steps[i].caption,
 			.gate = d->demo ? d->demo->steps[i].question : script->steps[i].question };
-		most = narration_height(&n, w) > most ? narration_height(&n, w) : most;
+		most = int_max(most, narration_height(&n, w, false));
 	}
 	return most;
 }
@@ -375,11 +375,21 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 		view_inspector(d, g, (struct rect){ r.x + r.w / 3, r.y, r.w - r.w / 3, r.h });
 }
 
+static void body_below_rules(struct dash *d, struct grid *g, struct rect r)
+{
+	r = view_rules_line(d, g, r);
+	grid_clip(g, r);
+	body(d, g, r);
+}
+
 void dash_draw_view(struct dash *d, struct grid *g)
 {
 	grid_clear(g);
-	struct rect r = view_rules_line(d, g, (struct rect){ 0, 0, g->w, g->h - 1 }), screen = grid_clip(g, r);
-	body(d, g, r);
+	struct rect r = { 0, 0, g->w, g->h - 1 }, screen = grid_clip(g, r);
+	if (twin_is_shown(d))
+		view_twin(d, g, r, body);
+	else
+		body_below_rules(d, g, r);
 	g->clip = screen;
 	struct buf conditions = BUF_EMPTY;
 	print_conditions(&conditions, d);
@@ -401,23 +411,31 @@ void dash_draw(struct dash *d, struct grid *g)
 		return;
 	}
 	d->picture_shows_cuts = false;
-	int box = narration_height(&d->narration, g->w), status = condition_lines(d, g->w), below = box + status - 1;
-	d->spare_lines = tallest_narration(d, g->w) - box;
+	bool has_sides = twin_is_shown(d) && !dash_shows_listing(d);
+	bool is_crowded = has_sides && d->narration.say && g->h < TWIN_ROOMY_H; /* the tabs and the box give up their lines */
+	int box = narration_height(&d->narration, g->w, is_crowded), status = condition_lines(d, g->w);
+	int top = is_crowded ? 1 : 2, below = box + status - 1;
+	d->spare_lines = has_sides ? 0 : tallest_narration(d, g->w) - box;
 	if (lesson_is_shown(d)) {
 		view_lesson_header(d, g);
 	} else {
 		title(d, g);
-		tabs(d, g);
+		if (!is_crowded)
+			tabs(d, g);
 	}
-	struct rect r = progress_above(d, g, tests_beside(d, g, (struct rect){ 0, 2, g->w, g->h - 4 - below }));
+	struct rect r = progress_above(d, g, tests_beside(d, g, (struct rect){ 0, top, g->w, g->h - 2 - top - below }));
 	r = view_own_code(d, g, r);
-	if (!sharing_is_paused(d))
+	if (!sharing_is_paused(d) && !has_sides) /* each side has its own */
 		r = view_rules_line(d, g, r);
-	r = view_code(d, g, r);
+	if (!has_sides)
+		r = view_code(d, g, r);
 	struct rect screen = grid_clip(g, r);
-	if (r.h > 0)
+	if (has_sides) {
+		view_twin(d, g, r, body);
+	} else if (r.h > 0) {
 		body(d, g, r);
-	view_rules_mark_nodes(d, g);
+		view_rules_mark_nodes(d, g);
+	}
 	if (d->view != VIEW_HOME && d->view != VIEW_GUIDE)
 		view_list_matches(d, g, r);
 	if (inject_is_possible(d))

@@ -53,7 +53,7 @@ struct rect view_rules_line(struct dash *d, struct grid *g, struct rect r)
 		draw_rule(d, g, (struct rect){ r.x, r.y, r.w, 1 }, violation);
 		r = rect_below(r, 1);
 	}
-	if (violation && !dash_has_twin(d))
+	if (violation && !dash_is_judged_by_twin(d))
 		violation_print_excuse(&remark, violation);
 	else if (!violation && d->view != VIEW_SCORE && dash_is_improvised(d))
 		print_stopped(&remark, json_get(source_live_report(d->source), "checks"));

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/file_list.h"
+#include "base/files.h"
 #include "base/sdk_version.h"
 #include "base/workspace.h"
 #include "cli/command/cmd.h"
@@ -37,8 +38,10 @@
 #include "serve/served_run.h"
 #include "serve/share_link.h"
 #include "session/live_defaults.h"
+#include "session/twin_comparison.h"
 #include "trace/lab_terms.h"
 #include "trace/store/store_meta.h"
+#include "trace/store/store_twin.h"
 #include "cmd_run_session.h"
 #include "node_choice.h"
 
@@ -49,7 +52,7 @@ enum { LATENCY_MAX_MS = 600000, WATCHED_LATENCY_MS = 20 };
 
 struct options {
 	int64_t nodes, first, latency_ms, seed, event;
-	const char *fabric, *image, *store, *from;
+	const char *fabric, *image, *store, *from, *twin;
 	const char *test;   /* the word of --test */
 	const char *origin; /* the file that `from` names */
 	double at_s;
@@ -136,7 +139,7 @@ static int tell_end(const struct result *r, struct session *s, const char *path)
 		printf("%s%llu events; review them with `dlab replay %s`%s\n", s->style.dim, (unsigned long long)r->events_n,
 			word, s->style.off);
 		free(word);
-		return s->misunderstood ? EXIT_USAGE : EXIT_PASSED;
+		return s->misunderstood ? EXIT_USAGE : s->twin_has_failed ? EXIT_FAILED : EXIT_PASSED;
 	}
 	const struct style plain = style_of(stderr);
 	fflush(stdout);
@@ -146,6 +149,26 @@ static int tell_end(const struct result *r, struct session *s, const char *path)
 	report_field(stderr, &plain, "stderr", r->stderr_tail);
 	report_hint(stderr, &plain, r->explanation, r->hint);
 	return EXIT_FAILED;
+}
+
+static int run_with_twin(struct session *s, struct run_spec *spec, struct twin_choice *choice, struct result *r,
+	struct err *e)
+{
+	struct buf parting = BUF_EMPTY;
+	char *path = store_twin_path(spec->store_path);
+	choice->spec.store_path = path;
+	s->twin_choice = choice;
+	int rc = twin_start(&s->twin, &choice->spec, e) == 0 ? jobs_run_one(spec, r, e, NULL, NULL) : -1;
+	s->twin_has_failed = !s->twin.is_running;
+	twin_stop(&s->twin);
+	if (rc == 0 && s->awaits_twin && !s->twin_has_failed)
+		twin_print_parting(&parting, spec->store_path, path, TWIN_SIDES);
+	fputs(buf_cstr(&parting), stdout);
+	if (rc == 0 && file_exists(path) && store_pack_twin(spec->store_path, e) != 0)
+		fprintf(stderr, "dlab run: warning: %s\n", e->text);
+	buf_done(&parting);
+	free(path);
+	return rc;
 }
 
 static int run_session(struct session *s, struct run_spec *spec, const struct options *o, struct result *r,
@@ -187,7 +210,13 @@ static int play(struct run_spec *spec, const struct options *o, const char *runs
 		node_code_open(&s.code);
 		node_code_set_command(&s.code, lab, spec->argv, spec->cwd);
 	}
-	int rc = block_signals(&s, &e) != 0 || run_session(&s, spec, o, &result, &e) != 0 ? cmd_world(&e) : 0;
+	struct twin_choice twin = { 0 };
+	int rc = o->twin && twin_choice_open(&twin, o->twin, spec, &e) != 0 ? cmd_usage(&cmd_run, "--twin: %s", e.text) : 0;
+	twin.sets_pace = !o->as_demo;
+	if (rc == 0 && (block_signals(&s, &e) != 0 ||
+		(o->twin ? run_with_twin(&s, spec, &twin, &result, &e) : run_session(&s, spec, o, &result, &e)) != 0))
+		rc = cmd_world(&e);
+	twin_choice_close(&twin);
 	if (rc == 0)
 		rc = tell_end(&result, &s, path);
 	if (s.play && result.verdict != VERDICT_PASS && access(path, F_OK) == 0)
@@ -690,6 +719,8 @@ static int run_with(struct options *o, int argc, char **argv)
 	if (o->from && (o->test || json_object_size(o->config) > 0))
 		return cmd_usage(&cmd_run, "--%s cannot change the settings of a run that --from repeats",
 			o->test ? "test" : "set");
+	if (o->twin && o->serve.is_on)
+		return cmd_usage(&cmd_run, "a run with --twin cannot be served, because a client can get only one reply");
 	if (o->at_s >= 0 && !o->from)
 		return cmd_usage(&cmd_run, "--at requires --from");
 	if (o->event >= 0 && o->at_s < 0)
@@ -707,7 +738,7 @@ static int run_with(struct options *o, int argc, char **argv)
 	if (!o->fabric && serves_an_image(o, &words))
 		o->fabric = "docker";
 	if (!o->fabric)
-		o->fabric = lab_has_servers(named) ? "sim" : "proc";
+		o->fabric = lab_has_servers(named) || o->twin ? "sim" : "proc";
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
 	struct live_defaults usual;
 	live_defaults_open(&usual, named, o->as_demo || o->serve.is_on);
@@ -748,13 +779,16 @@ static const struct cmd_option options[] = {
 		"as --watch does" },
 	{ .name = "set", .value = "NAME=VALUE",
 	  .help = "a setting in the nodes' config, such as pre_vote=on for raft or w=3 for quorum; can be repeated" },
+	{ .name = "twin", .value = "X", OPTION_TEXT(struct options, twin),
+	  .help = "sim: give every command to a second cluster too, and compare the two. X is a setting such as "
+		"pre_vote=on, the word reference, a folder with another copy of the code, or a quoted command" },
 	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests", OPTION_TEXT(struct options, test),
 	  .help = "use the settings, setup and clients of this test or part, or none (default for your own node: your "
 		"current part)" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "proc sim docker",
 	  OPTION_TEXT(struct options, fabric),
 	  .help = "proc (real time; default), docker (containers) or sim (virtual time, paused between commands; "
-		"default for a lab of real servers)" },
+		"default with --twin, and for a lab of real servers)" },
 	{ .name = "image", .value = "IMAGE", OPTION_TEXT(struct options, image),
 	  .help = "docker: run the nodes in this image (default: dlab's Debian image with Python)" },
 	{ .name = "compose", OPTION_FLAG(struct options, compose),
@@ -838,6 +872,7 @@ const struct command cmd_run = {
 		"With LAB, dlab reports the first safety rule that is broken; `state` lists the rules. Nothing is graded.\n"
 		"The run is stored in .dlab/runs. `save FILE` writes it as a scenario for `dlab demo` or `dlab test`.\n"
 		"--from replays a run up to --at and then gives you control. A test's requests and faults continue.\n"
+		"With --twin, a second cluster gets the same commands, and dlab reports how it differs.\n"
 		"With --serve, curl and your own programs can send requests too (see `dlab guide serving`).\n"
 		"With --share, a class can join from their phones (see `dlab guide classroom`).\n"
 		"With --compose, each container of a Compose project is a node, named after its service.\n"

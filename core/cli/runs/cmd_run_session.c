@@ -19,7 +19,9 @@
 #include "session/fault_effect.h"
 #include "session/save_replay.h"
 #include "session/session_state.h"
+#include "session/twin_comparison.h"
 #include "session/typed_command.h"
+#include "trace/store/store_twin.h"
 #include "verdict/live_report.h"
 
 enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000,
@@ -173,6 +175,12 @@ static void tell_unanswered(struct session *s)
 		monitor_judge_if_due(s->play);
 }
 
+static void meet_twin(struct session *s, struct slice line, enum twin_order order)
+{
+	twin_meet(&s->twin, s->play, line, order);
+	say_lines(s, &s->twin.news);
+}
+
 /* Lets time go on until `until_ns`, an operation has ended (or NULL), or Ctrl-C. */
 static void go_on(struct session *s, int64_t until_ns, const struct op *op)
 {
@@ -182,6 +190,8 @@ static void go_on(struct session *s, int64_t until_ns, const struct op *op)
 		play_pump_one(p, slice < until_ns ? slice : until_ns);
 		if (s->served)
 			served_run_step(s->served);
+		if (play_now(p) - s->twin.t_ns >= NS_PER_S) /* so that Ctrl-C need not wait for it */
+			meet_twin(s, SLICE_NONE, TWIN_FOLLOWS);
 	}
 	tell_unanswered(s);
 }
@@ -302,6 +312,11 @@ static void do_state(struct session *s, struct slice rest)
 	say_lines(s, &lines);
 	monitor_judge(s->play);
 	live_notices_print_checks(&s->notices);
+	meet_twin(s, SLICE_NONE, TWIN_JUDGES);
+	if (s->twin.is_running && s->awaits_twin && store_reached(s->play->store, play_now(s->play))) {
+		twin_print_parting(&lines, s->play->part_path, s->twin_choice->spec.store_path, TWIN_SIDES);
+		say_lines(s, &lines);
+	}
 }
 
 static void do_visitors(struct session *s, struct slice rest)
@@ -360,8 +375,7 @@ static void note_wait(struct session *s, uint64_t begin_seq)
 		(struct request_wait){ begin_seq, trace_count(p->trace), play_now(p) });
 }
 
-/* A fault or a request in the form that the trace records. */
-static void execute(struct session *s, struct slice line)
+static void execute_here(struct session *s, struct slice line)
 {
 	struct fault f[RUN_FAULTS_MAX];
 	struct live_effect effect;
@@ -371,6 +385,7 @@ static void execute(struct session *s, struct slice line)
 	uint64_t begin_seq = trace_count(s->play->trace);
 	if (live_execute(&s->commands, line, &effect, &e) != 0)
 		complain(s, e.text);
+	twin_note_effect(&s->twin, s->play, line, &effect);
 	if (effect.remark)
 		say(s, "%s", effect.remark);
 	if (effect.waits && s->play->lab->kind == LAB_SOCKETS)
@@ -384,6 +399,18 @@ static void execute(struct session *s, struct slice line)
 		await_reply(s, effect.op);
 	if (effect.waits && effect.op->status != OP_PENDING)
 		note_wait(s, begin_seq);
+}
+
+/* A fault or a request in the form that the trace records. If the twin takes longer, the run catches up with it. */
+static void execute(struct session *s, struct slice line)
+{
+	struct slice rest = line;
+	bool awaits = s->awaits_twin && !run_is_send(line_take_word(&rest));
+	meet_twin(s, line, TWIN_FOLLOWS);
+	execute_here(s, line);
+	meet_twin(s, SLICE_NONE, awaits ? TWIN_AWAITS : TWIN_FOLLOWS);
+	if (s->twin.t_ns > play_now(s->play))
+		go_on(s, s->twin.t_ns, NULL);
 }
 
 static void warn_of_changed_code(struct session *s, struct slice line)
@@ -447,6 +474,7 @@ static void obey(struct session *s, struct slice line)
 static void tell_reached(struct session *s)
 {
 	struct play *p = s->play;
+	meet_twin(s, SLICE_NONE, TWIN_PUBLISHES);
 	if (p->spec->store_live && !store_reached(p->store, play_now(p)))
 		s->quit = true;
 }
@@ -579,7 +607,7 @@ static void repeat(struct session *s)
 		repeat_events(p, (int64_t)l->seq - 1, l->t_ns);
 		if (play_now(p) < l->t_ns)
 			play_pump(p, l->t_ns);
-		if (l->is_refresh)
+		if (l->is_refresh && !s->twin.is_running)
 			live_repeat_refresh(p, slice_of(l->text));
 		else
 			execute(s, slice_of(l->text));
@@ -643,6 +671,20 @@ static void serve_moment(struct session *s)
 	read_input(s, 0);
 }
 
+/* The readers of the run file learn of the twin once its own file can be read. */
+static void greet_twin(struct session *s)
+{
+	const struct store_pair pairs[] = { { STORE_TWIN, slice_of(s->twin_choice->name) },
+		{ STORE_TWIN_VARIANT, SLICE("1") } };
+	twin_meet(&s->twin, s->play, SLICE_NONE, TWIN_PUBLISHES);
+	s->quit = !s->twin.is_running;
+	if (s->quit)
+		fprintf(stderr, "dlab run: %s", buf_cstr(&s->twin.news));
+	else
+		store_describe(s->play->store, pairs, 1 + s->twin_choice->is_variant);
+	s->twin.news.n = 0;
+}
+
 void session_play(struct session *s, struct play *p)
 {
 	s->play = s->commands.play = p;
@@ -656,9 +698,12 @@ void session_play(struct session *s, struct play *p)
 		monitor_begin(p, live_state(&s->commands).lab, MONITOR_REPORTS);
 	if (p->cluster.earlier_runs)
 		monitor_allow_old_data(p);
+	if (s->twin_choice)
+		greet_twin(s);
 	if (s->script)
 		repeat(s);
-	if (s->setup.n)
+	s->awaits_twin = s->twin_choice && s->twin_choice->sets_pace;
+	if (s->setup.n && !s->quit)
 		set_up(s);
 	if (s->terminal)
 		live_notices_print_checks(&s->notices);
@@ -674,6 +719,7 @@ void session_play(struct session *s, struct play *p)
 		int judge_in_ms = monitor_judge_if_due(p);
 		if (take_line(s)) {
 			obey(s, buf_as_slice(&s->line));
+			meet_twin(s, SLICE_NONE, TWIN_FOLLOWS);
 			continue;
 		}
 		if (s->in_ended && !outlives_input(s))
@@ -691,8 +737,11 @@ void session_play(struct session *s, struct play *p)
 		if (!p->ops->deterministic)
 			go_on(s, play_now(p) + SLICE_MS * NS_PER_MS, NULL);
 		tell_reached(s);
+		if (judge_in_ms < 0 && s->twin.is_running)
+			judge_in_ms = s->twin.judge_in_ms;
 		if (!s->quit)
 			read_input(s, p->ops->deterministic ? judge_in_ms : 0);
 	}
 	monitor_judge(p);
+	meet_twin(s, SLICE_NONE, TWIN_CONCLUDES);
 }

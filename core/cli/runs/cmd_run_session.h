@@ -10,7 +10,7 @@
 #include "judge/play/live/live_command.h"
 #include "scenario/scenario_save.h"
 #include "services/data_folder.h"
-#include "session/live_notices.h"
+#include "session/twin.h"
 #include "trace/folds.h"
 #include "trace/rows.h"
 #include "node_code.h"
@@ -63,8 +63,11 @@ struct session {
 	const char *origin;       /* borrowed; the run file that this is a fork of, or NULL */
 	int64_t began_ns;         /* when it took over */
 	const struct session_script *script; /* borrowed; what is repeated first; or NULL */
+	const struct twin_choice *twin_choice; /* borrowed; NULL without --twin */
+	struct twin twin;
+	bool awaits_twin;         /* a request that waits for its reply also waits for the twin's */
+	bool twin_has_failed;
 };
-
 
 /* Reads lines from stdin and obeys them until it ends, or somebody quits. */
 void session_play(struct session *, struct play *);
@@ -75,6 +78,21 @@ void session_report(struct play *, json_t *report);
 /* What was typed in a stored run of free play, up to a time. 0, or -1 and an error. */
 int session_script_read(struct session_script *, struct store_run *, int64_t until_ns, int64_t until_seq, struct err *);
 void session_script_done(struct session_script *);
+
+/* --- run_twin.c: the option --twin --- */
+struct twin_choice {
+	struct run_spec spec;
+	struct test test;
+	const char *name; /* for STORE_TWIN */
+	bool is_variant;  /* a setting, or another copy of the same program */
+	bool sets_pace;   /* the caller's: the run waits for the twin's replies too. A demo keeps its own times */
+	char **argv;      /* owned; NULL if it has the first run's */
+	struct arena arena;
+};
+
+/* Derives the twin's spec from the first run's. An error is the user's. Call twin_choice_close in any case. */
+[[nodiscard]] int twin_choice_open(struct twin_choice *, const char *word, const struct run_spec *first, struct err *);
+void twin_choice_close(struct twin_choice *);
 
 /* --- run_sources.c: the options --data and --input of `dlab run` --- */
 struct run_sources {

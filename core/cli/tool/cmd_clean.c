@@ -62,7 +62,8 @@ static bool is_being_written(const char *name)
 /* A run's file and what SQLite keeps beside it; not that of a run that goes on. */
 static bool is_run_file(const char *name)
 {
-	static const char *const ends[] = { ".db", ".db-wal", ".db-shm", ".db-journal" };
+	static const char *const ends[] = { ".db", ".db-wal", ".db-shm", ".db-journal",
+		".db-twin", ".db-twin-wal", ".db-twin-shm" };
 	size_t n = strlen(name);
 	if (is_being_written(name))
 		return false;

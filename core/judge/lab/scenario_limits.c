@@ -199,7 +199,7 @@ static int check_wait(const struct scenario_limits *l, const struct scenario *s,
 	struct err *e)
 {
 	const struct condition *c = &a->condition;
-	if (c->negated || (c->kind != CONDITION_LEADER && c->kind != CONDITION_NEW_LEADER))
+	if (c->negated || c->of_twin || (c->kind != CONDITION_LEADER && c->kind != CONDITION_NEW_LEADER))
 		return scenario_error(s, a->line, e, "a test can wait only for a time, a `leader` or a `new leader`: a correct "
 			"node need not satisfy other conditions");
 	return l->has_leader ? 0 : scenario_error(s, a->line, e, "the nodes of the lab %s do not report a leader", s->lab);

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "base/compare.h"
+#include "base/files.h"
 #include "base/owner.h"
 #include "trace/decode/old_credentials.h"
 #include "trace/event_types.h"
@@ -14,6 +16,7 @@
 #include "store_meta.h"
 #include "store_ops.h"
 #include "store_tables.h"
+#include "store_twin.h"
 
 enum {
 	TEXT_LIMIT = 16 << 20, /* bytes in one text */
@@ -139,6 +142,9 @@ static int read_lanes(struct store_run *r, struct err *err)
 static int open_db(struct store_run *r, struct err *err)
 {
 	struct stat st;
+	bool is_packed = slice_ends_with(slice_of(r->path), TWIN_FILE_SUFFIX) && !file_exists(r->path);
+	if (is_packed)
+		r->path[strlen(r->path) - strlen(TWIN_FILE_SUFFIX)] = '\0';
 	if (stat(r->path, &st) != 0)
 		return err_errno(err, "cannot open %s", r->path);
 	if (!S_ISREG(st.st_mode))
@@ -154,6 +160,8 @@ static int open_db(struct store_run *r, struct err *err)
 	sqlite3_db_config(r->db, SQLITE_DBCONFIG_DEFENSIVE, 1, NULL);
 	sqlite3_db_config(r->db, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0, NULL);
 	db_roll_back(r->db);
+	if (is_packed && store_unpack_twin(r->db) != SQLITE_OK)
+		return err_set(err, "%s has no twin", r->path);
 	sqlite3_exec(r->db, "PRAGMA cell_size_check=ON", NULL, NULL, NULL);
 	return 0;
 }

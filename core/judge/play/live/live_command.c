@@ -183,7 +183,7 @@ static int request_raw(struct play *p, int node, struct slice line, struct live_
 		play_sock_send(p, client, slice_of(play_text(p, "%.*s\n", SLICE_ARG(line))));
 	if (sock_state(client) == SOCK_OPEN && effect->waits)
 		play_sock_recv_line(p, client, RUN_REQUEST_MS);
-	struct slice got = sock_got(client);
+	struct slice got = effect->socket_reply = arena_copy(&p->arena, sock_got(client));
 	if (got.n > SOCK_QUOTE_MAX) { /* its row has cut it */
 		effect->remark = play_text(p, "%.*s", got.n < WHOLE_REPLY_BYTES ? (int)got.n : WHOLE_REPLY_BYTES, got.s);
 		play_sock_note(p, node, SOCKET_WHOLE_REPLY "%s", effect->remark);

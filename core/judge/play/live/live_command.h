@@ -18,6 +18,7 @@ struct live_effect {
 	const struct op *op; /* the request that it has sent; or NULL */
 	bool waits;          /* the line asks to wait for the reply */
 	const char *remark;  /* for whoever typed the line, in the run's arena; or NULL */
+	struct slice socket_reply; /* what a server of raw sockets has answered, in the run's arena */
 };
 
 struct run_state live_state(struct live_commands *);
