@@ -153,7 +153,7 @@ def advance(screen, last):
     screen.press(*">" * 6)
     for number in range(2, last + 1):
         screen.press("NPage")
-        pictures.append(picture(screen.wait(f" {number} of 8 ", re.escape(HINT))))
+        pictures.append(picture(screen.wait(f" {number} of [78] ", re.escape(HINT))))
     return pictures
 
 

@@ -207,15 +207,14 @@ class Puzzles(LiveTest):
                 self.dlab(f"test --scenario {saved} -- python3 {flawed}", status=1)
                 self.dlab(f"test --scenario {saved} -- python3 {node}")
 
-    def test_an_attack_is_recognized_and_repeated(self):
+    def test_an_attack_is_recognized_and_shown_beside_the_correct_node(self):
         with self.dashboard("demo", "puzzle-ids") as terminal:
             terminal.wait(r"Goal: make the cluster issue the same ID twice\. \(h gives")
             terminal.press("h")
             terminal.wait("Hint: where does a node")
             terminal.press(":n2 generate\r", "Tab", "K", "s", ":go 100\r", ":n2 generate\r")
             terminal.wait("Solved: ")
-            terminal.press("NPage")
-            self.assertFalse(terminal.wait("The correct nodes got the same commands").has("Press 6 for details"))
+            terminal.wait(r"(?s)(?=.*the flawed node)(?=.*breaks: uniqueness)(?=.*the correct node).*no rule broken")
 
     def test_an_early_key_does_not_stop_the_setup(self):
         with self.dashboard("demo", "puzzle-reads") as terminal:
@@ -230,9 +229,9 @@ class Puzzles(LiveTest):
             terminal.press("NPage")
             terminal.wait("n1 has issued n1-1")
             terminal.press("NPage")
-            terminal.wait("PgDn repeats this attack")
+            terminal.wait("(?s)the correct node.*PgDn shows where")
             terminal.press("NPage")
-            terminal.wait("The correct nodes got the same commands")
+            terminal.wait("Here the two part")
 
 
 if __name__ == "__main__":

@@ -158,6 +158,22 @@ class Twin(Case):
             self.assertIn("3 of 3: n2 has answered too", said)
             self.assertNotIn("Not in the twin", said)
 
+    def test_an_edition_without_solutions_shows_both_sides_but_no_code(self):
+        home, shop = self.folder / "home", "stages/08-real-world/case-studies/storefront"
+        shutil.copytree(ROOT / "stages", home / "stages", ignore=shutil.ignore_patterns("solution"))
+        shutil.copytree(ROOT / "core/sdk/python", home / "core/sdk/python")
+        (home / "recordings").mkdir()
+        self.dlab("demo exactly-once-wrong --record home/recordings/exactly-once-wrong.db")
+        self.env = {"DLAB_HOME": str(home)}
+        self.assertIn("n1 remembers their keys: no rule broken", self.says("demo exactly-once-wrong --plain"))
+        self.assertIn("pay has idempotency keys", self.says("demo storefront --record -"))
+        self.assertNotIn(b"solutions/", (home / "recordings/exactly-once-wrong.db").read_bytes())
+        solution = "".join(path.read_text() for path in (ROOT / shop / "solution/python").glob("*.py"))
+        for code in "ON CONFLICT DO NOTHING", "WHERE NOT announced", "SET announced":
+            self.assertIn(code, solution)
+            self.assertNotIn(code.encode(), (home / shop / "demo.db").read_bytes())
+        self.assertIn("no reference solution", self.says("run echo --twin reference -- python3 node.py", status=2))
+
     def test_ten_demos_have_a_twin(self):
         demos = [path for path in ROOT.glob("stages/**/*.scenario") if "\nsides: " in path.read_text()]
         self.assertGreaterEqual(len(demos), 10)

@@ -164,7 +164,8 @@ static int run_with_twin(struct session *s, struct run_spec *spec, struct twin_c
 	if (rc == 0 && s->awaits_twin && !s->twin_has_failed)
 		twin_print_parting(&parting, spec->store_path, path, TWIN_SIDES);
 	fputs(buf_cstr(&parting), stdout);
-	if (rc == 0 && file_exists(path) && store_pack_twin(spec->store_path, e) != 0)
+	bool is_solution = strcmp(choice->name, "reference") == 0;
+	if (rc == 0 && file_exists(path) && store_pack_twin(spec->store_path, is_solution, e) != 0)
 		fprintf(stderr, "dlab run: warning: %s\n", e->text);
 	buf_done(&parting);
 	free(path);

@@ -27,15 +27,26 @@ static void remove_with_journals(const char *path)
 }
 
 /* A recording must not say where its nodes were. A twin is never repeated from its file, so it needs no command. */
-int store_pack_twin(const char *run, struct err *e)
+#define FORGET_COMMAND \
+	"PRAGMA secure_delete = ON; DELETE FROM meta WHERE key IN ('" STORE_COMMAND "', '" STORE_CWD "');"
+
+/* A solution's SQL statements are lines of its code, so their packets (packet_message.h) keep only two words. */
+#define SHORTEN_SQL \
+	"UPDATE events SET text = json_set(body, '$.message', " \
+	"  substr(message, 1, length(verb) + instr(substr(message, length(verb) + 2) || ' ', ' '))) " \
+	"FROM (SELECT seq AS packet, body, json_extract(body, '$.name') AS verb, " \
+	"  json_extract(body, '$.message') AS message " \
+	"  FROM (SELECT seq, CASE WHEN json_valid(CAST(text AS TEXT)) THEN CAST(text AS TEXT) END AS body FROM events)) " \
+	"WHERE seq = packet AND verb IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'WITH', 'CREATE') AND message IS NOT NULL"
+
+int store_pack_twin(const char *run, bool is_solution, struct err *e)
 {
-	static const char forget_command[] = "PRAGMA secure_delete = ON; "
-		"DELETE FROM meta WHERE key IN ('" STORE_COMMAND "', '" STORE_CWD "')";
+	const char *cleaning = is_solution ? FORGET_COMMAND SHORTEN_SQL : FORGET_COMMAND;
 	char *path = store_twin_path(run);
 	sqlite3 *twin = NULL, *db = NULL;
 	sqlite3_stmt *insert = NULL;
 	sqlite3_int64 size = 0;
-	void *image = open_for_writing(&twin, path, forget_command) ? sqlite3_serialize(twin, "main", &size, 0) : NULL;
+	void *image = open_for_writing(&twin, path, cleaning) ? sqlite3_serialize(twin, "main", &size, 0) : NULL;
 	bool is_packed = image && open_for_writing(&db, run, "CREATE TABLE twin(file BLOB)") &&
 		sqlite3_prepare_v2(db, "INSERT INTO twin VALUES(?)", -1, &insert, NULL) == SQLITE_OK &&
 		sqlite3_bind_blob64(insert, 1, image, (sqlite3_uint64)size, SQLITE_STATIC) == SQLITE_OK &&

@@ -19,8 +19,9 @@ static inline char *store_twin_path(const char *run)
 	return xasprintf("%s" TWIN_FILE_SUFFIX, run);
 }
 
-/* Once both runs have ended. After an error, the twin's own file remains. */
-[[nodiscard]] int store_pack_twin(const char *run, struct err *);
+/* Once both runs have ended. Recordings go to students, so a solution's run loses what would reveal its code. After an
+ * error, the twin's own file remains. */
+[[nodiscard]] int store_pack_twin(const char *run, bool is_solution, struct err *);
 /* For store_open: replaces a connection's database with the one that is packed into it. An SQLite result code. */
 int store_unpack_twin(sqlite3 *);
 
