@@ -22,8 +22,9 @@ void twin_print_reply(struct buf *b, struct slice body)
 		json_object_del(reply, "text");
 	char *sorted = json_dumps(reply, JSON_COMPACT | JSON_SORT_KEYS);
 	body_abridge(b, sorted ? slice_of(sorted) : body.n ? body : SLICE("no reply"), SLICE_NONE, body.n + 100);
+	int64_t code = json_get_int(reply, "code", -1);
 	if (is_error)
-		buf_printf(b, " (%s)", proto_error_name(json_get_int(reply, "code", -1)));
+		buf_printf(b, " (%s)", proto_error_definite(code) ? proto_error_name(code) : "outcome unknown");
 	free(sorted);
 	json_decref(reply);
 }

@@ -8,6 +8,8 @@
 
 enum { NOTE_LINES_MOST = 3, LIFELINE_W = 12, TABLE_FRAME_H = 4, ONE_LINE_HEAD_W = 80 };
 
+static const char keys[] = " | sides  = parting ";
+
 /* The texts around one side's view. All buffers are owned. */
 struct side {
 	struct dash *dash;
@@ -34,6 +36,9 @@ static void draw_side(struct side *s, struct grid *g, struct rect r, int note_li
 	struct rect screen = grid_clip(g, r), head = rect_take_top(&r, 1);
 	grid_fill(g, head, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
 	int x = grid_printf(g, head.x + 1, head.y, head.w - 1, LOOK_BOLD | LOOK_REVERSE, " %s ", buf_cstr(&s->name)) + 1;
+	int keys_x = head.x + head.w - (int)sizeof keys;
+	if (s->dash->twin && !s->dash->narration.say && x < keys_x)
+		grid_str(g, keys_x, head.y, -1, LOOK_DIM, keys);
 	if (r.w < ONE_LINE_HEAD_W && rules_are_checked(s->dash)) {
 		head = rect_take_top(&r, 1);
 		x = head.x + 1;
@@ -69,15 +74,15 @@ static struct rect write_notes(struct side both[2], struct grid *g, struct rect 
 	return r;
 }
 
-/* A narrow window gives each side either its width or its height. Cells and lifelines need the width, but a table with
- * a row for each node, a list and a time axis with its bars need the height. */
+/* A narrow window gives each side either its width or its height. Lists, cells and lifelines need the width. A graph,
+ * a verdict, a time axis with its bars and a table with a row for each node need the height. */
 static bool is_stacked(struct dash *d, struct rect r)
 {
 	int nodes = source_lanes(d->source)->nodes;
 	if (d->view == VIEW_FLOW && dash_shows_excerpt(d))
 		return r.w < 2 * LIFELINE_W * nodes;
 	if (r.w >= 2 * MIN_W || d->view != VIEW_CLUSTER)
-		return r.w < 2 * MIN_W && (d->view == VIEW_TIMELINE || d->view == VIEW_LOGS);
+		return r.w < 2 * MIN_W && d->view != VIEW_NETWORK && d->view != VIEW_SCORE;
 	const struct drawing *drawing = &d->survey.boards.end.drawing;
 	bool needs_height = cluster_picture_shown(d) != CLUSTER_DRAWING && r.h / 2 < nodes + TABLE_FRAME_H;
 	for (int i = 0; i < drawing->pictures; i++)
