@@ -37,9 +37,10 @@ static void draw_side(struct side *s, struct grid *g, struct rect r, int note_li
 	grid_fill(g, head, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
 	int x = grid_printf(g, head.x + 1, head.y, head.w - 1, LOOK_BOLD | LOOK_REVERSE, " %s ", buf_cstr(&s->name)) + 1;
 	int keys_x = head.x + head.w - (int)sizeof keys;
-	if (s->dash->twin && !s->dash->narration.say && x < keys_x)
+	bool has_two_lines = r.w < ONE_LINE_HEAD_W && rules_are_checked(s->dash);
+	if (s->dash->twin && !s->dash->narration.say && x + (has_two_lines ? 0 : (int)s->verdict.n + 2) < keys_x)
 		grid_str(g, keys_x, head.y, -1, LOOK_DIM, keys);
-	if (r.w < ONE_LINE_HEAD_W && rules_are_checked(s->dash)) {
+	if (has_two_lines) {
 		head = rect_take_top(&r, 1);
 		x = head.x + 1;
 	}
