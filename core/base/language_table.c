@@ -41,6 +41,7 @@ static const struct syntax python_syntax = {
 	.endings = ".py", .no = "False", .yes = "True", .condition_end = ":",
 	.is_indented = true, .defines_first = true,
 	.build_ms = 400, .start_ms = 18, .event_us = 35,
+	.save_call = ".save(", .late_save = "@n.timer(@f, 100, lambda: @n.save(@f,@r))",
 	.probe =
 		"def @(i, fixed, value, seen=set()):\n"
 		"    if i not in seen and bool(value) != fixed:\n"
@@ -52,7 +53,17 @@ static const struct syntax python_syntax = {
 static const struct syntax c_syntax = {
 	.endings = ".c .h .cc .cpp .hpp", .no = "0", .yes = "1", .to_boolean = "!!",
 	.needs_semicolons = true, .has_preprocessor = true, .defines_first = true,
-	.build_ms = 600, .start_ms = 5, .event_us = 25,
+	.build_ms = 400, .start_ms = 3, .event_us = 12,
+	.save_call = "dlab_save(",
+	.late_save = "{ void dlab_save_later(struct dlab *, const char *, struct dlab_json); dlab_save_later(@f,@r); }",
+	.late_save_definition =
+		"\nstatic void dlab_save_now(struct dlab *d, const struct dlab_msg *m, void *arg) {\n"
+		"char *name = arg, *text = name + __builtin_strlen(name) + 1; (void)m;\n"
+		"dlab_save(d, name, (struct dlab_json){ text, __builtin_strlen(text) }); __builtin_free(name); }\n"
+		"void dlab_save_later(struct dlab *d, const char *name, struct dlab_json json) {\n"
+		"size_t n = __builtin_strlen(name) + 1; char *copy = __builtin_calloc(n + json.n + 1, 1);\n"
+		"__builtin_memcpy(copy, name, n); __builtin_memcpy(copy + n, json.s, json.n);\n"
+		"dlab_timer(d, name, 100, dlab_save_now, copy); }\n",
 	.probe =
 		"#ifndef @_DEFINED\n#define @_DEFINED\nint dprintf(int, const char *, ...);\n"
 		"static inline int @(int i, int fixed, int value) { static char seen[2000];\n"
@@ -64,6 +75,7 @@ static const struct syntax go_syntax = {
 	.endings = ".go", .no = "false", .yes = "true", .condition_end = " {",
 	.refuses_unused = true, .imports_folders = true, .has_import_lists = true,
 	.build_ms = 800, .start_ms = 8, .event_us = 50,
+	.save_call = ".Save(", .late_save = "@n.Timer(@f, 100, func() { @n.Save(@f,@r) })",
 	.probe =
 		"var @_seen [2000]bool\nfunc @(i int, fixed, value bool) bool {\n"
 		"if value != fixed && !@_seen[i] { @_seen[i] = true; print(\"" PROBE_MARK "\", i, \"\\n\") }\n"
@@ -73,6 +85,7 @@ static const struct syntax go_syntax = {
 static const struct syntax javascript_syntax = {
 	.endings = NODE_SCRIPT_ENDINGS, .no = "false", .yes = "true",
 	.build_ms = 700, .start_ms = 15, .event_us = 70,
+	.save_call = ".save(", .late_save = "@n.timer(@f, 100, () => @n.save(@f,@r));",
 	.probe =
 		"function @(i, fixed, value) {\n"
 		"if (!!value !== fixed && !@[i]) { @[i] = true; console.error('" PROBE_MARK "' + i); }\n"
@@ -83,6 +96,7 @@ static const struct syntax java_syntax = {
 	.endings = ".java", .no = "false", .yes = "true", .probe_method = ".at",
 	.needs_semicolons = true, .imports_folders = true,
 	.build_ms = 4000, .start_ms = 30, .event_us = 100,
+	.save_call = ".save(", .late_save = "{ Object later =@r; @n.timer(@f, 100, () -> @n.save(@f, later)); }",
 	.probe =
 		"final class @ { static final boolean[] seen = new boolean[2000];\n"
 		"static boolean at(int i, boolean fixed, boolean value) {\n"
@@ -94,6 +108,9 @@ static const struct syntax rust_syntax = {
 	.endings = ".rs", .no = "false", .yes = "true", .condition_end = " {", .function_word = "fn",
 	.needs_semicolons = true, .has_lifetimes = true,
 	.build_ms = 800, .start_ms = 5, .event_us = 60,
+	.save_call = ".save(",
+	.late_save = "{ let later = dlab::ToJson::to_json(&(@r)); "
+		"@n.timer(@f, 100, move |node, _| { node.save(@f, later); }); }",
 	.probe =
 		"fn @(i: usize, fixed: bool, value: bool) -> bool { static mut SEEN: [bool; 2000] = [false; 2000];\n"
 		"unsafe { if value != fixed && !SEEN[i] { SEEN[i] = true; eprintln!(\"" PROBE_MARK "{}\", i); } }\n"

@@ -46,6 +46,9 @@ struct syntax {
 	const char *probe_method;  /* follows the name in a call; or NULL */
 	const char *to_boolean;    /* precedes VALUE; or NULL */
 	bool defines_first;        /* a definition must precede its first use */
+	/* The SDK's save is written NODE + save_call + FIRST + "," + REST + ")". late_save does it 100 ms later, and has
+	 * @n, @f and @r for those parts. It may need a definition at the end of the file. All three may be NULL. */
+	const char *save_call, *late_save, *late_save_definition;
 	/* The usual cost in the sandbox. A build includes the first starts of its program. */
 	int build_ms, start_ms, event_us;
 };

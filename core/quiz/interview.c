@@ -30,6 +30,22 @@ struct section {
 	size_t questions;
 };
 
+static void add_lines(struct buf *b, const char *title, const char *lines)
+{
+	grade_html(b, "<h4>%s</h4>\n<p style=\"white-space:pre-wrap\">%s</p>\n", title, lines);
+}
+
+/* For an interviewer who does not know the lab. */
+static void add_lab(struct buf *b, const struct lab *lab)
+{
+	grade_html(b, "<details><summary>About this lab: %s</summary>\n<p>The student's program runs on each node (n1, n2 "
+		"and so on). In a command such as <code>n1 read</code>, a client sends a request to that node.</p>\n<dl>\n",
+		lab->title);
+	for (const struct call *call = lab->calls; call && call->ask; call++)
+		grade_html(b, "<dt>%s</dt><dd>%s</dd>\n", call->ask, call->says ? call->says : "");
+	buf_str(b, "</dl>\n</details>\n");
+}
+
 static void add_question(struct buf *b, const struct question *q, size_t number)
 {
 	struct buf intro = BUF_EMPTY, code = BUF_EMPTY, task = BUF_EMPTY, command = BUF_EMPTY;
@@ -39,13 +55,12 @@ static void add_question(struct buf *b, const struct question *q, size_t number)
 	command_print_word(&command, q->run_file);
 	grade_html(b, "<h3>Question %d</h3>\n<p>%s</p>\n<pre>%s</pre>\n<p>%s</p>\n", (int)number, buf_cstr(&intro),
 		buf_cstr(&code), buf_cstr(&task));
-	buf_str(b, "<details open><summary>Answer</summary>\n");
-	if (q->commands)
-		grade_html(b, "<pre>%s</pre>\n", q->commands);
-	else
-		grade_html(b, "<p>dlab knows no short answer, but %s</p>\n", q->hint);
-	grade_html(b, "<p>What goes wrong: %s.</p>\n<p>To show this run:</p>\n<pre>dlab open %s</pre>\n</details>\n",
-		q->seen, buf_cstr(&command));
+	grade_html(b, "<details><summary>Hint</summary>\n<p>Hint: %s</p>\n</details>\n"
+		"<details><summary>Answer and marking</summary>\n", q->hint);
+	add_lines(b, "One answer", q->answer);
+	add_lines(b, "Why it breaks the rule", q->explanation);
+	add_lines(b, "What deserves credit", q->credit);
+	grade_html(b, "<p>To show this run:</p>\n<pre>dlab open %s</pre>\n</details>\n", buf_cstr(&command));
 	buf_done(&intro);
 	buf_done(&code);
 	buf_done(&task);
@@ -60,12 +75,15 @@ static int find_questions(void *ctx, const struct workspace *w, struct err *e)
 	struct locked_folder writable = { 0 };
 	if (s->grading->box == BOX_NONE && confinement_is_available() && confinement_begin(&writable, e) != 0)
 		return -1;
-	int rc = quiz_find(&quiz, &(struct quiz_request){ .workspace = w, .lab = &s->lab, .folder = s->folder,
-		.box = s->grading->box == BOX_OWN, .strangers = s->grading->box == BOX_USER, .skips_failed_tests = true }, e);
+	const struct quiz_request request = { .workspace = w, .lab = &s->lab, .folder = s->folder,
+		.box = s->grading->box == BOX_OWN, .strangers = s->grading->box == BOX_USER, .skips_failed_tests = true };
+	int rc = quiz_begin(&quiz, &request, e) == 0 ? quiz_wait(&quiz, SIZE_MAX, e) : -1;
+	if (quiz.n)
+		add_lab(&s->html, &s->lab);
 	for (; rc == 0 && s->questions < quiz.n; s->questions++)
 		add_question(&s->html, &quiz.question[s->questions], s->questions + 1);
 	if (rc == 0 && !quiz.n)
-		err_set(e, "none of the %zu changes that dlab tried broke a safety rule only under faults", quiz.tried);
+		err_set(e, "none of the %zu changes that dlab tried broke a rule only under a fault or a race", quiz.tried);
 	quiz_done(&quiz);
 	confinement_end(&writable);
 	return rc;
@@ -125,7 +143,10 @@ static int write_section(const struct grading *g, struct gradebook *book, const 
 	char date[32];
 	strftime(date, sizeof date, "%F %R UTC", gmtime(&(time_t){ time(NULL) }));
 	grade_html(&s.html, "<h2>%s</h2>\n<p class=\"about\">Written on %s.</p>\n", lab->id, date);
-	if (g->box != BOX_DOCKER && choose_tests(&s, book, work->who, a, &why) == 0)
+	bool can_search = g->box != BOX_DOCKER && choose_tests(&s, book, work->who, a, &why) == 0;
+	if (can_search && quiz_refusal(&s.lab))
+		err_set(&why, "%s", quiz_refusal(&s.lab));
+	else if (can_search)
 		grade_visit_workspace(g, lab, work, find_questions, &s, &why);
 	const char *outcome = !s.questions ? arena_printf(a, "no questions, because %s", why.text) :
 		arena_printf(a, "%zu question%s", s.questions, s.questions == 1 ? "" : "s");

@@ -1,5 +1,8 @@
 #include "line_change.h"
 
+#include <ctype.h>
+
+#include "base/buf_take.h"
 #include "base/compare.h"
 #include "scenario/run_command.h"
 
@@ -7,7 +10,9 @@
 enum { RANK_GUARD = 60, RANK_WEAKER = 55, RANK_STORAGE = 50, RANK_STATEMENT = 25, RANK_STRONGER = 15 };
 /* Without a whole condition of several operands, the crudest failure hides what each operand is for. */
 enum { PENALTY_ALL_OPERANDS = 20 };
+enum { RANK_LATE_SAVE = 70, RANK_CLOCK = 45, RANK_EXTREMUM = 50, RANK_TERM = 30, RANK_BOUNDARY = 20 };
 
+#define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_."
 #define STORAGE_WORDS "save saved load persist restore fsync disk"
 
 static const struct { const char *words; int bonus; } vocabulary[] = {
@@ -78,7 +83,7 @@ static struct line_change *add(struct scan *s, size_t from, size_t to, int rank)
 	struct slice text = span(f->text, from, to);
 	if (from >= to || strcspn(text.s, "\r\n") < text.n || s->all->n == QUIZ_PROBES_MAX)
 		return NULL;
-	struct line_change c = { .file = f, .line = s->line, .from = from, .to = to, .rank = rank };
+	struct line_change c = { .file = f, .line = s->line, .from = from, .to = to, .kind = rank, .rank = rank };
 	bool in_loop = false;
 	while (f->start[c.line + 1] <= from)
 		c.line++;
@@ -194,7 +199,8 @@ static void scan_value(struct scan *s, size_t from, size_t to)
 		compares |= find(s, from, to, comparisons[i]) < to;
 		is_plain &= find(s, from, to, others[i]) == to;
 	}
-	if (compares && !add_operands(s, from, to, true) && is_plain)
+	bool is_closure = s->file->code[from] == '|' || code_starts_with(slice_of(s->file->code + from), "move");
+	if (compares && !is_closure && !add_operands(s, from, to, true) && is_plain)
 		add_constant(s, from, to, true, RANK_WEAKER);
 }
 
@@ -203,7 +209,7 @@ static void scan_value(struct scan *s, size_t from, size_t to)
 /* A call, or an update of a field or an element. Removing the assignment of a variable is a plain bug. */
 static bool is_removable(struct slice code)
 {
-	size_t name = strspn(code.s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.*");
+	size_t name = strspn(code.s, NAME_CHARACTERS "*");
 	struct slice rest = line_trim(span(code.s, name, code.n));
 	const char *dot = memrchr(code.s, '.', name);
 	if (code_starts_with(code, "del delete"))
@@ -244,6 +250,97 @@ static void scan_statement(struct scan *s, struct slice code)
 		scan_value(s, assignment + strlen(" = "), end);
 }
 
+/* --- calculations, clocks and late saves --- */
+
+static const struct { const char *old, *new; int rank; } substitutions[] = {
+	{ ".now(", ".wall(", RANK_CLOCK }, { ".Now(", ".Wall(", RANK_CLOCK }, { "dlab_now(", "dlab_wall(", RANK_CLOCK },
+	{ "time.monotonic", "time.time", RANK_CLOCK }, { "CLOCK_MONOTONIC", "CLOCK_REALTIME", RANK_CLOCK },
+	{ "performance.now(", "Date.now(", RANK_CLOCK },
+	{ " < ", " <= ", RANK_BOUNDARY }, { " <= ", " < ", RANK_BOUNDARY },
+	{ " > ", " >= ", RANK_BOUNDARY }, { " >= ", " > ", RANK_BOUNDARY },
+};
+
+/* Replaces a part of the line. The words of the whole line decide the rank. */
+static struct line_change *add_edit(struct scan *s, size_t from, size_t to, struct slice text, int rank)
+{
+	struct slice code = source_code_line(s->file, s->line);
+	size_t start = (size_t)(code.s - s->file->code);
+	struct line_change *c = to <= start + code.n ? add(s, start, start + code.n, rank) : NULL;
+	if (c)
+		c->shown = c->compiled = replace(s, s->line, from, to, arena_copy(s->arena, text).s);
+	return c;
+}
+
+/* `max(a, b)` becomes `a`, and `b`. So does `a.max(b)`. `at` is the offset of "max(" or "min(". */
+static void scan_extremum(struct scan *s, size_t at, size_t end)
+{
+	const char *code = s->file->code, *text = s->file->text;
+	size_t from = at, first = at + strlen("max("), close = find(s, first, end, ")"), comma = find(s, first, close, ",");
+	while (from > 0 && strchr(NAME_CHARACTERS, code[from - 1]))
+		from--;
+	bool is_method = comma == close;
+	if (close == end || (is_method && (from + 1 >= at || code[at - 1] != '.')))
+		return;
+	add_edit(s, from, close + 1, is_method ? span(text, from, at - 1) : span(text, first, comma), RANK_EXTREMUM);
+	add_edit(s, from, close + 1, line_trim(span(text, is_method ? first : comma + 1, close)), RANK_EXTREMUM);
+}
+
+/* Drops a constant term or factor, such as " + 1" or " * MAX_DRIFT". */
+static void scan_term(struct scan *s, size_t at)
+{
+	const char *operand = s->file->code + at + strlen(" + ");
+	size_t n = strspn(operand, NAME_CHARACTERS);
+	if (n && !strchr("([", operand[n]) && (isdigit((unsigned char)*operand) || isupper((unsigned char)*operand)))
+		add_edit(s, at, at + strlen(" + ") + n, slice_of(""), RANK_TERM);
+}
+
+/* The SDKs send a handler's messages when it returns, so only a timer can move a save behind them. */
+static void scan_save(struct scan *s, size_t from, size_t call, size_t end)
+{
+	const struct source_file *f = s->file;
+	size_t first = call + strlen(f->syntax->save_call), close = find(s, first, end, ")");
+	size_t comma = find(s, first, close, ",");
+	if (comma == close || close + 1 + (f->code[close + 1] == ';') != end || find(s, from, call, " ") < call)
+		return;
+	struct buf late = BUF_EMPTY;
+	for (const char *at = f->syntax->late_save; *at; at++) {
+		struct slice part = *at != '@' ? (struct slice){ at, 1 } : *++at == 'n' ? span(f->text, from, call) :
+			*at == 'f' ? span(f->text, first, comma) : span(f->text, comma + 1, close);
+		buf_add(&late, part.s, part.n);
+	}
+	struct line_change *c = add_edit(s, from, end, buf_take(s->arena, &late), RANK_LATE_SAVE);
+	if (!c)
+		return;
+	c->is_late_save = true;
+	c->shown = replace(s, s->line, from, close + 1,
+		arena_printf(s->arena, "after_100_ms(%.*s)", SLICE_ARG(span(f->text, from, close + 1))));
+}
+
+static void scan_edits(struct scan *s)
+{
+	const struct source_file *f = s->file;
+	struct slice line = source_code_line(f, s->line);
+	bool in_loop = code_starts_with(line, "for while"); /* it might never end */
+	source_function_of(f, s->line, &in_loop);
+	if (!line.n || !source_indent(f, s->line) || in_loop)
+		return;
+	for (size_t from = (size_t)(line.s - f->code), end = from + line.n, at = from; at < end; at++) {
+		struct slice rest = span(f->code, at, end);
+		for (size_t i = 0; i < ARRAY_LEN(substitutions); i++)
+			if (slice_starts_with(rest, substitutions[i].old))
+				add_edit(s, at, at + strlen(substitutions[i].old), slice_of(substitutions[i].new),
+					substitutions[i].rank);
+		if (strncasecmp(rest.s, "max(", 4) == 0 || strncasecmp(rest.s, "min(", 4) == 0)
+			scan_extremum(s, at, end);
+		if (rest.n > 3 && *rest.s == ' ' && strchr("+-*/", rest.s[1]) && rest.s[2] == ' ')
+			scan_term(s, at);
+		if (f->syntax->save_call && slice_starts_with(rest, f->syntax->save_call))
+			scan_save(s, from, at, end);
+	}
+}
+
+/* --- files --- */
+
 static void scan_file(struct scan *s)
 {
 	const struct source_file *f = s->file;
@@ -277,5 +374,9 @@ struct line_changes line_changes_find(struct arena *a, const struct source_files
 	struct line_changes all = { 0 };
 	for (size_t i = 0; i < files->n; i++)
 		scan_file(&(struct scan){ .arena = a, .all = &all, .file = &files->file[i] });
+	all.probed = all.n;
+	for (struct scan s = { .arena = a, .all = &all, .file = files->file }; s.file < files->file + files->n; s.file++)
+		for (s.line = 0; s.line < s.file->lines; s.line++)
+			scan_edits(&s);
 	return all;
 }

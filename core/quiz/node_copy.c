@@ -11,6 +11,7 @@
 #include "base/compare.h"
 #include "base/file_list.h"
 #include "base/files.h"
+#include "base/language_table.h"
 #include "base/scratch.h"
 #include "base/subprocess.h"
 #include "base/write_confinement.h"
@@ -74,6 +75,13 @@ static int copy_link(struct node_copy *c, struct arena *a, const char *from, con
 	return rc;
 }
 
+/* No question changes a package that npm has installed, so the copy only links to it. */
+static bool is_shared_package(const struct node_copy *c, struct arena *a, const char *path)
+{
+	const char *packages = path_join(a, c->request->workspace->root, PACKAGES_FOLDER);
+	return c->request->follows_links && strcmp(path_parent(a, path), packages) == 0 && *path_name(path) != '.';
+}
+
 static int copy_tree(struct node_copy *c, struct arena *a, const char *from, const char *to, struct err *e)
 {
 	DIR *folder = opendir(from);
@@ -84,6 +92,8 @@ static int copy_tree(struct node_copy *c, struct arena *a, const char *from, con
 			continue;
 		if (file_is_link(source))
 			rc = copy_link(c, a, source, copy, e);
+		else if (is_shared_package(c, a, source))
+			rc = symlink(source, copy) == 0 ? 0 : err_errno(e, "cannot create %s", copy);
 		else if (file_is_folder(source))
 			rc = copy_tree(c, a, source, copy, e);
 		else
@@ -138,7 +148,9 @@ int node_copy_write_line(struct node_copy *c, const char *file, const char *orig
 	const char *at = original;
 	for (int i = 1; i < line && strchr(at, '\n'); i++)
 		at = strchr(at, '\n') + 1;
-	char *changed = xasprintf("%.*s%s%s", (int)(at - original), original, text, at + strcspn(at, "\r\n"));
+	const char *definition = strstr(text, "dlab_save_later") ? syntax_of_file(file)->late_save_definition : NULL;
+	char *changed = xasprintf("%.*s%s%s%s", (int)(at - original), original, text, at + strcspn(at, "\r\n"),
+		definition ? definition : "");
 	int rc = node_copy_write(c, file, slice_of(changed), e);
 	free(changed);
 	return rc;
@@ -214,7 +226,9 @@ int node_copy_of_question(struct node_copy *c, const struct quiz_request *reques
 	int rc = node_copy_open(c, request, e);
 	char *path = rc == 0 && q ? xasprintf("%s/%s", c->cwd, q->file) : NULL;
 	if (path && (rc = file_read(path, FILE_BYTES_MAX, &text, e)) == 0)
-		rc = node_copy_write_line(c, q->file, buf_cstr(&text), q->line, q->compiled, e);
+		rc = hash_bytes(0, text.s, text.n) != strtoull(q->file_hash, NULL, 16) ?
+			err_set(e, "%s has changed since the quiz began; start it again", q->file) :
+			node_copy_write_line(c, q->file, buf_cstr(&text), q->line, q->compiled, e);
 	free(path);
 	buf_done(&text);
 	return rc == 0 ? node_copy_build(c, e) : -1;

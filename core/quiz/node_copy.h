@@ -6,6 +6,9 @@
 #include "runner/jobs.h"
 #include "quiz.h"
 
+/* With `follows_links`, a copy links to the packages in this folder of the workspace. The sandbox must mount it. */
+#define PACKAGES_FOLDER "node_modules"
+
 struct node_copy {
 	const struct quiz_request *request; /* borrowed */
 	struct locked_folder folder;

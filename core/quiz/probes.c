@@ -35,12 +35,12 @@ void line_changes_add_probes(struct buf *b, const struct line_changes *all, cons
 	snprintf(name, sizeof name, "dlab_probe_%x", (unsigned)hash_bytes(0, f->path, strlen(f->path)));
 	const char *statement_end = f->syntax->is_indented ? "" : " }";
 	for (size_t at = 0, definition = definition_offset(f); at <= f->start[f->lines]; at++) {
-		for (size_t i = all->n; i-- > 0;)
+		for (size_t i = all->probed; i-- > 0;)
 			if (all->change[i].to == at && all->change[i].file == f)
 				buf_str(b, all->change[i].is_statement ? statement_end : "))");
 		if (at == definition)
 			add_definition(b, f, name);
-		for (size_t i = 0; i < all->n; i++)
+		for (size_t i = 0; i < all->probed; i++)
 			if (all->change[i].from == at && all->change[i].file == f)
 				open_probe(b, &all->change[i], i, name);
 		buf_add(b, f->text + at, f->text[at] != '\0');

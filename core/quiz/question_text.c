@@ -7,8 +7,7 @@ enum { LINE_COLUMNS = 400, TAB_COLUMNS = 4 };
 void question_print_intro(struct buf *b, const struct question *q)
 {
 	text_add(b, slice_of(q->file), LINE_COLUMNS, false);
-	buf_printf(b, ", line %d. %s, your node still passes every test that has no faults.", q->line,
-		*q->after ? "With this change" : "Without this line");
+	buf_printf(b, ", line %d. %s", q->line, q->claim);
 }
 
 static void print_line(struct buf *b, char mark, const char *line, size_t indent)
@@ -44,5 +43,5 @@ void question_print_task(struct buf *b, const struct question *q)
 {
 	buf_str(b, "Make it break \"");
 	text_add(b, slice_of(q->rule), LINE_COLUMNS, false);
-	buf_str(b, "\". Which faults does that take, and when?");
+	buf_str(b, "\". Which faults or races does that take, and when?");
 }

@@ -1,17 +1,33 @@
 #include "search.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/array.h"
 #include "base/compare.h"
 #include "base/sort_order.h"
 #include "course/course_view.h"
+#include "judge/check/ddmin.h"
 #include "runner/reruns/shrink.h"
 #include "trace/loops.h"
 
-enum { STORM_SEEDS = 8, TURN_COST = 2000, HANG_COST = 10000, OTHER_FAILURES_MAX = 2, SPARE_EVENTS = 10000 };
-/* A change needs RANK_MIN to be tried at all, and loses its turns when it has sunk to RANK_LAST. */
-enum { RANK_MIN = 35, RANK_LAST = 15, RANK_ONLY_AFTER_FAULTS = 45, RANK_PER_TURN = 25, RANK_PER_NEIGHBOUR = 6 };
+enum { STORM_SEEDS = 16, STORMS_COST = 2500, HANG_COST = 10000, OTHER_FAILURES_MAX = 2, SPARE_EVENTS = 10000 };
+/* The limits of a change's first turn; they grow with each turn. Most changes that fail do so in their first runs. */
+enum { TURN_COST = 1500, TURN_RUNS = 8 };
+/* A change loses its turns when it has sunk to RANK_LAST, or while the quiz has too few questions, to RANK_HOPELESS. */
+enum { RANK_LAST = 25, RANK_HOPELESS = -20, RANK_ONLY_AFTER_FAULTS = 45, RANK_PER_TURN = 25, RANK_PER_NEIGHBOUR = 4 };
+enum { RANK_NEVER_BEFORE_FAULTS = 20, RANK_PER_SURVIVOR = 5 };
+/* Most changes that fail without faults are plain bugs, so only this much is spent on telling races from them. */
+enum { RACES_COST = QUIZ_COST / 6 };
+/* The weaker questions are kept in reserve until the others are used up, or this much of the budget is. */
+enum { RESERVE_COST = QUIZ_COST * 7 / 10, RANK_RESERVE = 1000, ENOUGH_QUESTIONS = 2, FAULT_SHRINK_COST = 4000 };
+
+/* A question may be about these properties too. They are not safety, because their checks depend on time, as a
+ * failure detector's do. */
+static const char *const eventual_properties[] = {
+	"accuracy:", "completeness:", "convergence:", "eventual consistency:", "durability:", "replication:", "delivery:",
+	"live result:", "k-buckets:",
+};
 
 enum effect { EFFECT_NONE, EFFECT_BEFORE_FAULTS, EFFECT_AFTER_FAULT };
 
@@ -23,6 +39,7 @@ struct baseline {
 	uint64_t events_limit; /* ends a flood of messages; 0 until the run is known */
 	size_t number;
 	bool has_fault, has_restart;
+	bool has_race;         /* requests overlap */
 	uint8_t *effect; /* enum effect, by change */
 };
 
@@ -31,6 +48,9 @@ struct progress_of_change {
 	size_t next_run;
 	int turns, other_failures;
 	bool is_over;
+	bool has_failed;                   /* in any run */
+	const struct baseline *race;       /* a run without faults, but with concurrent requests, that has caught it */
+	const struct baseline *unanswered; /* a run with faults that has caught it, but has no short answer */
 };
 
 struct finder {
@@ -40,6 +60,7 @@ struct finder {
 	struct baseline *run; /* the cheapest first */
 	size_t runs, runs_cap;
 	bool has_probes;      /* otherwise, any change may have an effect in any run */
+	int64_t races_cost;
 	uint64_t failure_hash[QUIZ_QUESTIONS];
 };
 
@@ -49,6 +70,7 @@ struct observation {
 	struct job job;
 	struct baseline *baseline; /* to fill in; or NULL */
 	bool follows_fault;        /* the failure does */
+	bool wants_steps;
 	struct attack_steps steps;
 };
 
@@ -63,17 +85,24 @@ static bool is_fault(const struct trace *trace, const struct event *e)
 		event_names_byzantine_nodes(e);
 }
 
-static bool is_stopped(const struct question_search *s)
+bool search_is_stopped(const struct question_search *s)
 {
 	return s->has_failed || (s->request->stop && *s->request->stop);
 }
 
 static bool may_go_on(struct question_search *s)
 {
-	int64_t percent = 100 * s->spent / s->budget;
-	if (s->request->progress && !is_stopped(s))
-		s->request->progress(s->request->ctx, s->quiz, percent < 99 ? (unsigned)percent : 99);
-	return !is_stopped(s);
+	s->report->percent = s->spent < QUIZ_COST ? (unsigned)(100 * s->spent / QUIZ_COST) : 99;
+	s->report->tried = s->quiz->tried;
+	return !search_is_stopped(s);
+}
+
+bool search_has_caught(const struct result *r)
+{
+	bool is_asked = r->kind == FINDING_SAFETY;
+	for (size_t i = 0; i < ARRAY_LEN(eventual_properties); i++)
+		is_asked |= strncasecmp(r->rule, eventual_properties[i], strlen(eventual_properties[i])) == 0;
+	return r->verdict == VERDICT_FAIL && is_asked;
 }
 
 bool search_run(struct question_search *s, struct node_copy *copy, struct job *j)
@@ -88,7 +117,7 @@ bool search_run(struct question_search *s, struct node_copy *copy, struct job *j
 	const struct syntax *syntax = s->files.file->syntax;
 	s->spent += r->timed_out ? HANG_COST :
 		j->spec.test->nodes * syntax->start_ms + (int64_t)r->events_n * syntax->event_us / 1000;
-	return !is_stopped(s);
+	return !search_is_stopped(s);
 }
 
 /* False if the code does not build. */
@@ -118,14 +147,16 @@ static void observe(void *ctx, const struct trace *trace, const struct history *
 		size_t mark = strlen(PROBE_MARK);
 		if (b && e->kind == EVENT_LOG && slice_starts_with(e->text, PROBE_MARK) &&
 			slice_int((struct slice){ e->text.s + mark, e->text.n - mark }, &number) &&
-			(uint64_t)number < o->finder->all.n && !b->effect[number])
+			(uint64_t)number < o->finder->all.probed && !b->effect[number])
 			b->effect[number] = o->follows_fault ? EFFECT_AFTER_FAULT : EFFECT_BEFORE_FAULTS;
 	}
 	s->spent += (starts - o->job.spec.test->nodes) * s->files.file->syntax->start_ms;
 	if (b) {
 		b->has_fault = o->follows_fault;
 		b->has_restart = starts > trace_lanes(trace)->nodes;
-	} else if (o->job.store_path) {
+		for (size_t i = 1; i < history_count(history); i++)
+			b->has_race |= history_at(history, i)->call_seq < history_at(history, i - 1)->return_seq;
+	} else if (o->wants_steps) {
 		o->steps = attack_steps_of_run(&s->quiz->arena, trace, history, &o->job.result);
 	}
 }
@@ -144,15 +175,29 @@ static enum verdict run(struct observation *o, struct node_copy *copy, const str
 	return search_run(o->finder->s, copy, &o->job) ? o->job.result.verdict : VERDICT_WORLD;
 }
 
-static enum verdict verdict_of(struct finder *f, struct node_copy *copy, const struct baseline *b)
+/* --- the unchanged node, with probes --- */
+
+static bool is_in_same_function(const struct line_change *a, const struct line_change *b)
 {
-	struct observation o = { .finder = f };
-	enum verdict verdict = run(&o, copy, b);
-	result_done(&o.job.result);
-	return verdict;
+	return a->file == b->file && a->function == b->function;
 }
 
-/* --- the unchanged node, with probes --- */
+/* A change without a probe is taken to matter from the time that any probe in its function does. */
+static void infer_effects(const struct finder *f, struct baseline *b)
+{
+	for (size_t i = f->all.probed; i < f->all.n; i++) {
+		bool has_probe = false;
+		for (size_t k = 0; k < f->all.probed; k++) {
+			if (!is_in_same_function(&f->all.change[i], &f->all.change[k]))
+				continue;
+			has_probe = true;
+			if (b->effect[k] && b->effect[i] != EFFECT_BEFORE_FAULTS)
+				b->effect[i] = b->effect[k];
+		}
+		if (!has_probe)
+			b->effect[i] = EFFECT_BEFORE_FAULTS;
+	}
+}
 
 static void add_baseline(struct finder *f, const struct test *test, uint64_t seed)
 {
@@ -165,9 +210,10 @@ static void add_baseline(struct finder *f, const struct test *test, uint64_t see
 		verdict = run(&o, &s->real, &b);
 		f->has_probes = verdict == VERDICT_FAIL;
 	}
+	infer_effects(f, &b);
 	if (!f->has_probes)
 		memset(b.effect, EFFECT_BEFORE_FAULTS, f->all.n);
-	b.cost += s->spent;
+	b.cost = (b.cost + s->spent) * (int64_t)seed; /* or the seeds of one test would all come first */
 	b.events_limit = 3 * o.job.result.events_n + SPARE_EVENTS;
 	result_done(&o.job.result);
 	if (verdict == VERDICT_FAIL && !s->request->skips_failed_tests)
@@ -189,10 +235,13 @@ static void run_baselines(struct finder *f)
 		buf_done(&text);
 	}
 	f->has_probes = build(s, &s->changed);
-	for (uint64_t seed = 1; seed <= STORM_SEEDS; seed++)
+	int64_t storms_end = 0;
+	for (uint64_t seed = 1; seed <= STORM_SEEDS; seed++) {
 		for (const struct test *t = s->request->lab->tests; t->id && !s->quiz->failed_test; t++)
-			if (seed == 1 || (seed <= t->storms && s->spent < s->budget / 4))
+			if (seed == 1 || (seed <= t->storms && s->spent < storms_end))
 				add_baseline(f, t, seed);
+		storms_end = seed == 1 ? s->spent + STORMS_COST : storms_end;
+	}
 	for (const struct source_file *file = first; file < end; file++)
 		write_file(s, file, slice_of(file->text));
 	if (f->runs)
@@ -204,67 +253,136 @@ static bool may_catch(const struct finder *f, const struct baseline *b, size_t c
 	return b->has_fault && b->effect[change] && (b->has_restart || !f->all.change[change].is_storage);
 }
 
+static bool may_meet_fault(const struct finder *f, size_t change)
+{
+	for (const struct baseline *b = f->run; b < f->run + f->runs; b++)
+		if (may_catch(f, b, change))
+			return true;
+	return false;
+}
+
 /* A change that matters only after a fault cannot be a plain bug. */
 static void rank_by_effects(struct finder *f, size_t change)
 {
+	struct line_change *c = &f->all.change[change];
 	size_t before = 0, after = 0;
-	f->state[change].is_over = true;
+	bool may_race = false;
 	for (const struct baseline *b = f->run; b < f->run + f->runs; b++) {
-		f->state[change].is_over &= !may_catch(f, b, change);
+		may_race |= b->has_race && b->effect[change] && !c->is_storage;
 		before += b->effect[change] == EFFECT_BEFORE_FAULTS;
 		after += b->effect[change] == EFFECT_AFTER_FAULT;
 	}
 	if (after)
-		f->all.change[change].rank += (int)(RANK_ONLY_AFTER_FAULTS * after / (after + before));
-	f->state[change].is_over |= f->all.change[change].rank < RANK_MIN;
+		c->rank += (int)(RANK_ONLY_AFTER_FAULTS * after / (after + before)) + (before ? 0 : RANK_NEVER_BEFORE_FAULTS);
+	f->state[change].is_over = !may_race && !may_meet_fault(f, change);
 }
 
 /* --- from a failure to a question --- */
+
+/* For a run without faults. If the change fails where requests overlap, it may still make a question about a race. */
+static bool passes(struct finder *f, size_t change, const struct baseline *b)
+{
+	struct observation o = { .finder = f };
+	bool has_passed = run(&o, &f->s->changed, b) == VERDICT_PASS;
+	f->state[change].has_failed |= !has_passed;
+	if (!has_passed && b->has_race && o.job.result.kind == FINDING_SAFETY)
+		f->state[change].race = b;
+	result_done(&o.job.result);
+	return has_passed;
+}
 
 /* The cheapest test without faults in which the change has an effect finds most plain bugs. */
 static bool passes_first_test(struct finder *f, size_t change)
 {
 	for (const struct baseline *b = f->run; b < f->run + f->runs; b++)
 		if (!b->has_fault && b->effect[change])
-			return verdict_of(f, &f->s->changed, b) == VERDICT_PASS;
+			return passes(f, change, b);
 	return true;
 }
 
 /* It does not trust the probes, because a condition may have side effects. */
-static bool passes_without_faults(struct finder *f)
+static bool passes_without_faults(struct finder *f, size_t change, bool skips_races)
 {
 	for (const struct baseline *b = f->run; b < f->run + f->runs; b++)
-		if (!b->has_fault && verdict_of(f, &f->s->changed, b) != VERDICT_PASS)
+		if (!b->has_fault && !(skips_races && b->has_race) && !passes(f, change, b))
 			return false;
 	return true;
 }
 
-static bool breaks_safety(const struct result *r)
+/* A failed run of a test, which is repeated with fewer faults. */
+struct fault_shrinker {
+	struct observation trial;
+	const struct baseline *run;
+	const char *rule;
+	int64_t end; /* of its budget */
+};
+
+static bool fails_with_only(struct fault_shrinker *x, const uint32_t *faults, size_t n)
 {
-	return r->verdict == VERDICT_FAIL && r->kind == FINDING_SAFETY;
+	skip_done(&x->trial.job.spec.skip);
+	shrink_skip(&(struct shrink){ .faults_only = true }, faults, n, &x->trial.job.spec.skip);
+	return run(&x->trial, &x->trial.finder->s->changed, x->run) == VERDICT_FAIL &&
+		strcmp(x->trial.job.result.rule, x->rule) == 0;
 }
 
-static bool needs_its_faults(struct finder *f, const struct baseline *b)
+static int64_t try_faults(void *ctx, const struct candidate *candidates, size_t n)
 {
-	struct observation o = { .finder = f };
-	shrink_skip(&(struct shrink){ .faults_only = true }, &(uint32_t){ 0 }, 0, &o.job.spec.skip);
-	run(&o, &f->s->changed, b);
-	bool is_needed = !breaks_safety(&o.job.result) || o.follows_fault;
-	skip_done(&o.job.spec.skip);
-	result_done(&o.job.result);
-	return is_needed;
+	struct fault_shrinker *x = ctx;
+	for (size_t i = 0; i < n; i++) {
+		if (x->trial.finder->s->spent > x->end)
+			return -1;
+		if (fails_with_only(x, candidates[i].items, candidates[i].n))
+			return (int64_t)i;
+	}
+	return (int64_t)n;
+}
+
+/* The answer is the test's own run, with only the faults that the failure needs. That may have a short answer too. */
+static bool answer_with_test(struct finder *f, struct question *q, const struct baseline *b, const struct test *row,
+	const struct result *failure)
+{
+	struct question_search *s = f->s;
+	struct fault_shrinker x = { .trial.finder = f, .run = b, .rule = failure->rule,
+		.end = s->spent + FAULT_SHRINK_COST };
+	uint32_t *faults = arena_zero(&s->quiz->arena, (failure->parts_n + 1) * sizeof *faults);
+	size_t n = 0;
+	for (size_t i = 0; i < failure->parts_n; i++)
+		if (failure->parts[i] % SKIP_STREAMS < STREAM_CLIENT && failure->parts_ns[i] <= failure->t_ns)
+			faults[n++] = failure->parts[i];
+	if (fails_with_only(&x, faults, 0))
+		n = 0;
+	ddmin(faults, &n, try_faults, &x);
+	x.trial.wants_steps = true;
+	enum answer_outcome outcome = fails_with_only(&x, faults, n) && x.trial.follows_fault ? ANSWER_NONE :
+		ANSWER_NEEDS_NO_FAULT;
+	if (outcome == ANSWER_NONE && q->is_judged)
+		outcome = short_answer_find(s, q, row, b->seed, &x.trial.steps);
+	if (outcome == ANSWER_NONE) {
+		q->setup = attack_setup(s, row, b->seed, x.trial.steps.nodes, 0);
+		outcome = question_explain(s, q, &x.trial.job.spec) ? ANSWER_FOUND : ANSWER_NONE;
+	}
+	skip_done(&x.trial.job.spec.skip);
+	result_done(&x.trial.job.result);
+	return outcome == ANSWER_FOUND;
 }
 
 static struct question question_of(struct arena *a, const struct line_change *c, const struct baseline *b)
 {
 	const struct source_file *file = c->file;
 	int end = source_block_end(file, c->function);
+	const char *change = c->is_late_save ? "If this save happens 100 ms late, after the handler's messages have left" :
+		*c->shown ? "With this change" : "Without this line";
 	size_t from = file->start[c->function], to = file->start[end > c->line ? end : c->line + 1];
 	return (struct question){ .file = file->path, .line = c->line + 1, .after = c->shown, .compiled = c->compiled,
 		.before = arena_copy(a, source_text_line(file, c->line)).s, .function_line = c->function + 1,
 		.function = arena_printf(a, "%.*s\n", (int)(to - from) - (file->text[to - 1] == '\n'), file->text + from),
-		.test = b->test->id, .seed = b->seed,
-		.hint = arena_printf(a, "the test %s catches it: %s.", b->test->id, b->test->title ? b->test->title : "") };
+		.file_hash = arena_printf(a, "%llx", (unsigned long long)hash_bytes(0, file->text, strlen(file->text))),
+		.claim = arena_printf(a, "%s, your node still passes every test that has %s.", change,
+			b->has_fault ? "no faults" : "neither faults nor concurrent requests"),
+		.explanation = c->is_late_save ? "The node crashes before the late save has happened, so it restarts without "
+			"what it has already told others.\n" : "",
+		.credit = c->is_late_save ? "The crash must come within 100 ms of the step with this line. After that, the "
+			"save has happened, and a crash does no harm.\n" : "" };
 }
 
 static bool is_repeat(struct finder *f, uint64_t failure_hash)
@@ -284,29 +402,35 @@ static const struct test *row_of(const struct test *test, const struct result *r
 	return test;
 }
 
-static bool add_question(struct finder *f, size_t change, const struct baseline *b, const struct result *failure)
+/* The first attempt accepts only a short answer, if the rule can have one. */
+static bool add_question(struct finder *f, size_t change, const struct baseline *b)
 {
 	struct question_search *s = f->s;
-	struct arena *a = &s->quiz->arena;
-	uint64_t hash = hash_bytes((uint64_t)failure->t_ns, failure->seen, failure->seen ? strlen(failure->seen) : 0);
-	if (is_repeat(f, hash) || !passes_without_faults(f))
-		return false;
-	struct question q = question_of(a, &f->all.change[change], b);
-	char *run_file = quiz_run_file(s->quiz, s->request, s->quiz->n);
-	struct observation o = { .finder = f, .job.store_path = run_file };
-	q.run_file = run_file;
+	struct progress_of_change *state = &f->state[change];
+	struct question q = question_of(&s->quiz->arena, &f->all.change[change], b);
+	struct observation o = { .finder = f, .wants_steps = true };
+	const struct result *r = &o.job.result;
 	run(&o, &s->changed, b);
-	question_take_verdict(a, &q, &o.job.result);
-	enum answer_outcome answer = !breaks_safety(&o.job.result) ? ANSWER_NEEDS_NO_FAULT :
-		short_answer_find(s, &q, row_of(b->test, &o.job.result), &o.steps);
-	bool is_question = (answer == ANSWER_FOUND || (answer == ANSWER_NONE && needs_its_faults(f, b))) &&
-		verdict_of(f, &s->real, b) == VERDICT_PASS;
-	result_done(&o.job.result);
-	if (is_question) {
-		f->failure_hash[s->quiz->n] = hash;
-		s->quiz->question[s->quiz->n++] = q;
+	uint64_t hash = hash_bytes((uint64_t)r->t_ns, r->seen, r->seen ? strlen(r->seen) : 0);
+	bool was_tried = state->unanswered;
+	q.run_file = quiz_run_file(s->quiz, s->request, s->quiz->n);
+	q.is_judged = r->kind == FINDING_SAFETY && s->request->lab->live;
+	bool is_question = search_has_caught(r) && !is_repeat(f, hash) &&
+		(was_tried || passes_without_faults(f, change, !b->has_fault));
+	if (is_question && b->has_fault && (was_tried || !q.is_judged)) {
+		is_question = answer_with_test(f, &q, b, row_of(b->test, r), r);
+	} else if (is_question) {
+		enum answer_outcome outcome = short_answer_find(s, &q, row_of(b->test, r), b->seed, &o.steps);
+		is_question = outcome == ANSWER_FOUND;
+		state->unanswered = outcome == ANSWER_NONE && b->has_fault ? b : NULL;
 	}
-	return is_question;
+	result_done(&o.job.result);
+	if (!is_question || search_is_stopped(s))
+		return false;
+	f->failure_hash[s->quiz->n] = hash;
+	s->quiz->question[s->quiz->n++] = q;
+	quiz_remember(s, false);
+	return true;
 }
 
 /* --- the changes --- */
@@ -318,13 +442,16 @@ static bool run_with_faults(struct finder *f, size_t change)
 	struct observation o = { .finder = f };
 	bool is_question = false;
 	int64_t end = f->s->spent + TURN_COST * state->turns;
-	for (; !state->is_over && state->next_run < f->runs && f->s->spent < end; state->next_run++) {
+	int runs_left = TURN_RUNS * state->turns;
+	for (; !state->is_over && state->next_run < f->runs && f->s->spent < end && runs_left; state->next_run++) {
 		const struct baseline *b = &f->run[state->next_run];
+		runs_left -= may_catch(f, b, change);
 		if (!may_catch(f, b, change) || run(&o, &f->s->changed, b) == VERDICT_PASS)
 			continue;
 		const struct result *r = &o.job.result;
-		is_question = breaks_safety(r) && o.follows_fault && add_question(f, change, b, r);
-		state->is_over = breaks_safety(r) || !o.follows_fault || r->kind == FINDING_NODE || r->timed_out ||
+		state->has_failed = true;
+		is_question = search_has_caught(r) && o.follows_fault && add_question(f, change, b);
+		state->is_over = search_has_caught(r) || !o.follows_fault || r->kind == FINDING_NODE || r->timed_out ||
 			++state->other_failures == OTHER_FAILURES_MAX;
 	}
 	state->is_over |= state->next_run == f->runs;
@@ -332,35 +459,65 @@ static bool run_with_faults(struct finder *f, size_t change)
 	return is_question;
 }
 
-/* The search spreads over the functions. There is at most one question about a line, and one about storage. */
+/* Returns whether the change, which has been built, has become a question. */
+static bool try_change(struct finder *f, size_t change)
+{
+	struct progress_of_change *state = &f->state[change];
+	if (state->unanswered)
+		return add_question(f, change, state->unanswered);
+	state->is_over = state->turns == 1 && !passes_first_test(f, change);
+	if (!state->is_over && !may_meet_fault(f, change))
+		passes_without_faults(f, change, false);
+	bool is_question = run_with_faults(f, change);
+	state->is_over &= !state->unanswered;
+	if (state->race && f->races_cost < RACES_COST) {
+		f->races_cost -= f->s->spent;
+		is_question = add_question(f, change, state->race);
+		f->races_cost += f->s->spent;
+	}
+	return is_question;
+}
+
+/* The search spreads over the functions, and turns away from the kinds of change that do no harm in this node.
+ * There is at most one question about a line, and one about storage. */
 static void take_turn(struct finder *f, size_t change)
 {
 	struct question_search *s = f->s;
 	struct line_change *c = &f->all.change[change];
-	bool is_first = f->state[change].turns++ == 0;
-	s->quiz->tried += is_first;
+	s->quiz->tried += f->state[change].turns++ == 0;
 	s->has_failed = node_copy_write_line(&s->changed, c->file->path, c->file->text, c->line + 1, c->compiled, s->err);
-	f->state[change].is_over = !build(s, &s->changed) || (is_first && !passes_first_test(f, change));
-	bool is_question = run_with_faults(f, change);
+	f->state[change].is_over = true;
+	bool is_question = build(s, &s->changed) && try_change(f, change);
 	write_file(s, c->file, slice_of(c->file->text));
 	c->rank -= RANK_PER_TURN;
+	bool has_survived = !f->state[change].has_failed;
 	for (size_t i = 0; i < f->all.n; i++) {
 		struct line_change *other = &f->all.change[i];
 		bool is_same_line = other->file == c->file && other->line == c->line;
-		if (other->file == c->file && other->function == c->function)
+		if (is_in_same_function(c, other))
 			other->rank -= is_question ? RANK_PER_TURN : RANK_PER_NEIGHBOUR;
+		if (has_survived && other->kind == c->kind)
+			other->rank -= RANK_PER_SURVIVOR;
 		f->state[i].is_over |= is_question && (is_same_line || (c->is_storage && other->is_storage));
 	}
 }
 
-/* The number of changes if none is left. */
-static size_t best_change(const struct finder *f)
+/* 0 if the change gets no turn now. The reserve has the changes without a short answer, and after them those that
+ * remove a save or a load, because "crash it" answers nearly all of these. */
+static int priority_of(const struct finder *f, size_t change)
 {
-	size_t best = f->all.n;
-	for (size_t i = 0; i < f->all.n; i++)
-		if (!f->state[i].is_over && f->all.change[i].rank > (best < f->all.n ? f->all.change[best].rank : RANK_LAST))
-			best = i;
-	return best;
+	const struct progress_of_change *state = &f->state[change];
+	const struct line_change *c = &f->all.change[change];
+	bool has_enough = f->s->quiz->n >= ENOUGH_QUESTIONS;
+	bool removes_storage = c->is_storage && change < f->all.probed;
+	int above_limit = c->rank - (has_enough ? RANK_LAST : RANK_HOPELESS);
+	if (state->is_over || (removes_storage && has_enough) || (above_limit <= 0 && !state->unanswered))
+		return 0;
+	if (state->unanswered)
+		return f->s->spent < RESERVE_COST ? 2 * RANK_RESERVE : 5 * RANK_RESERVE;
+	if (removes_storage)
+		return above_limit + (f->s->spent < RESERVE_COST ? RANK_RESERVE : 4 * RANK_RESERVE);
+	return above_limit + 3 * RANK_RESERVE;
 }
 
 void search_questions(struct question_search *s)
@@ -373,10 +530,15 @@ void search_questions(struct question_search *s)
 	s->has_failed = built != 0;
 	quiz->fails_to_build = built > 0;
 	run_baselines(&f);
-	s->spent = s->spent < s->budget / 2 ? s->spent : s->budget / 2; /* long tests must leave room for some changes */
+	s->spent = s->spent < QUIZ_COST / 2 ? s->spent : QUIZ_COST / 2; /* long tests must leave room for some changes */
 	for (size_t i = 0; i < f.all.n; i++)
 		rank_by_effects(&f, i);
-	while (!quiz->failed_test && quiz->n < QUIZ_QUESTIONS && s->spent < s->budget && !is_stopped(s) &&
-		best_change(&f) < f.all.n)
-		take_turn(&f, best_change(&f));
+	while (f.all.n && !quiz->failed_test && quiz->n < QUIZ_QUESTIONS && s->spent < QUIZ_COST && !search_is_stopped(s)) {
+		size_t best = 0;
+		for (size_t i = 1; i < f.all.n; i++)
+			best = priority_of(&f, i) > priority_of(&f, best) ? i : best;
+		if (!priority_of(&f, best))
+			break;
+		take_turn(&f, best);
+	}
 }

@@ -14,7 +14,7 @@
 #include "trace/loops.h"
 #include "search.h"
 
-enum { STEPS_MAX = 10, WINDOW_MAX = 108, ANSWER_COST = 6000, PAUSE_MS = 1000, COMMAND_MAX = 200, EVENTS_MAX = 50000 };
+enum { STEPS_MAX = 10, WINDOW_MAX = 36, ANSWER_COST = 4000, PAUSE_MS = 1000, COMMAND_MAX = 200, EVENTS_MAX = 50000 };
 
 /* --- the commands of a run --- */
 
@@ -67,6 +67,7 @@ struct attack_steps attack_steps_of_run(struct arena *a, const struct trace *tra
 	struct attack_steps all = { .nodes = lanes->nodes };
 	const struct op **op_at = xcalloc(trace_count(trace) + 1, sizeof *op_at);
 	int64_t last_ns = 0, input_ns = -1;
+	const struct op *last_op = NULL;
 	int ready = 0;
 	for (size_t i = 0; i < history_count(history); i++)
 		op_at[history_at(history, i)->call_seq] = history_at(history, i);
@@ -75,6 +76,7 @@ struct attack_steps attack_steps_of_run(struct arena *a, const struct trace *tra
 		input_ns = e->kind == EVENT_RECV || e->kind == EVENT_TIMER ? e->t_ns : input_ns;
 		int64_t t_ns = e->t_ns + (input_ns == e->t_ns ? NS_PER_US : 0); /* `go` does not finish its last instant */
 		struct attack_step step = { .pause_ns = t_ns > last_ns ? t_ns - last_ns : 0, .is_request = op != NULL,
+			.seq = e->seq, .overlaps = last_op && last_op->return_seq > e->seq,
 			.is_evidence = op && (is_cited(r, e->seq) || is_cited(r, op->return_seq)) };
 		if (e->kind == EVENT_READY && ready++ < lanes->nodes)
 			last_ns = e->t_ns;
@@ -86,6 +88,7 @@ struct attack_steps attack_steps_of_run(struct arena *a, const struct trace *tra
 			continue;
 		ARENA_APPEND(a, all.step, all.n, all.cap, step);
 		last_ns += step.pause_ns;
+		last_op = op ? op : last_op;
 	}
 	free(op_at);
 	return all;
@@ -100,7 +103,8 @@ struct shrinker {
 	int64_t end; /* of its budget */
 };
 
-/* Whether the changed node breaks a safety rule. With a question, the run becomes its answer. */
+/* Whether the changed node breaks a safety rule. With a question, the run becomes its answer, and the unchanged
+ * node must pass it. */
 static bool breaks(struct question_search *s, const char *setup, const char *commands, struct question *q)
 {
 	struct err ignored;
@@ -108,14 +112,10 @@ static bool breaks(struct question_search *s, const char *setup, const char *com
 	char *text = xasprintf("%s\ncaption: The answer\n%sgo %d\n", setup, commands, PAUSE_MS);
 	struct scenario *scenario = scenario_parse("answer.scenario", slice_of(text), registry_node_names(), &ignored);
 	struct job j = { .spec = { .lab = scenario ? scenario_test_make(scenario, &test, &ignored) : NULL, .test = &test,
-		.seed = 1, .events_limit = EVENTS_MAX, .store_failed_only = true },
-		.store_path = q ? xstrdup(q->run_file) : NULL };
-	bool is_broken = j.spec.lab && search_run(s, &s->changed, &j) && j.result.verdict == VERDICT_FAIL &&
-		j.result.kind == FINDING_SAFETY;
-	if (is_broken && q)
-		question_take_verdict(&s->quiz->arena, q, &j.result);
+		.seed = 1, .events_limit = EVENTS_MAX } };
+	bool is_broken = j.spec.lab && (q ? question_explain(s, q, &j.spec) :
+		search_run(s, &s->changed, &j) && j.result.verdict == VERDICT_FAIL && j.result.kind == FINDING_SAFETY);
 	result_done(&j.result);
-	free(j.store_path);
 	scenario_free(scenario);
 	free(text);
 	return is_broken;
@@ -123,11 +123,10 @@ static bool breaks(struct question_search *s, const char *setup, const char *com
 
 bool short_answer_repeats(struct question_search *s, const struct question *earlier)
 {
-	return earlier->setup && breaks(s, earlier->setup, earlier->commands, NULL);
+	return earlier->has_short_answer && breaks(s, earlier->setup, earlier->commands, NULL);
 }
 
-/* When a player types the commands, a nanosecond passes before the first one and after each. */
-static const char *commands_of(struct arena *a, const struct attack_steps *steps, bool is_typed)
+const char *attack_commands(struct arena *a, const struct attack_steps *steps, bool is_typed)
 {
 	const char *tick = is_typed ? "go 1ns\n" : "";
 	struct buf b = BUF_EMPTY;
@@ -144,7 +143,7 @@ static const char *commands_of(struct arena *a, const struct attack_steps *steps
 
 static bool still_breaks(struct shrinker *x, const struct attack_steps *steps)
 {
-	return breaks(x->s, x->setup, commands_of(&x->s->quiz->arena, steps, false), NULL);
+	return breaks(x->s, x->setup, attack_commands(&x->s->quiz->arena, steps, false), NULL);
 }
 
 /* --- fewer steps --- */
@@ -209,6 +208,41 @@ static bool shrink_steps(struct shrinker *x)
 	return false;
 }
 
+/* Leaves out one step or two, which may be the same. The others keep their times, but those after the gap may also come
+ * a second later, because a needless step may only have let a timeout expire. */
+static bool breaks_without(struct shrinker *x, size_t first, size_t second)
+{
+	struct attack_steps rest = { .step = arena_zero(&x->s->quiz->arena, (x->steps.n + 1) * sizeof *rest.step) };
+	for (size_t i = 0; i < x->steps.n; i++) {
+		int64_t pause_ns = rest.step[rest.n].pause_ns + x->steps.step[i].pause_ns;
+		rest.step[rest.n] = x->steps.step[i];
+		rest.step[rest.n].pause_ns = pause_ns;
+		rest.n += i != first && i != second;
+	}
+	bool is_broken = rest.n && still_breaks(x, &rest);
+	size_t next = second - (first != second);
+	if (!is_broken && next < rest.n && !x->steps.step[second].is_request) {
+		rest.step[next].pause_ns += PAUSE_MS * NS_PER_MS;
+		is_broken = still_breaks(x, &rest);
+	}
+	if (is_broken)
+		x->steps = rest;
+	return is_broken;
+}
+
+/* Unlike the search above, this one is complete: afterwards the attack needs each step, and each fault together with
+ * any later repair, such as a crash and its restart. */
+static void prune(struct shrinker *x)
+{
+	for (size_t first = x->steps.n; first-- > 0;)
+		for (size_t second = first; second < x->steps.n; second++) {
+			bool is_pair = !x->steps.step[first].is_request &&
+				code_starts_with(slice_of(x->steps.step[second].command), REPAIR_COMMANDS);
+			if ((first == second || is_pair) && breaks_without(x, first, second))
+				first = second = x->steps.n;
+		}
+}
+
 /* --- steps that are easy to type --- */
 
 /* Lets each request wait for its reply, and removes or rounds each pause, wherever the attack still works. */
@@ -223,6 +257,8 @@ static void simplify(struct shrinker *x)
 				break;
 			step->pause_ns = old_ns;
 		}
+		if (step->waits)
+			continue;
 		int64_t next_ns = step[1].pause_ns;
 		step->waits = step->is_request;
 		step[1].pause_ns = step->waits && next_ns < 100 * NS_PER_MS ? 0 : next_ns;
@@ -233,40 +269,25 @@ static void simplify(struct shrinker *x)
 	}
 }
 
-/* A request that cannot wait for its reply is a race. */
-static bool has_fault_or_race(const struct attack_steps *steps)
+/* Requests race if the attack fails once each of them waits for its reply, and for the cluster to settle. */
+static bool has_fault_or_race(struct shrinker *x)
 {
-	for (size_t i = 0; i < steps->n; i++)
-		if (!steps->step[i].waits)
+	struct attack_steps calm = { .step = arena_zero(&x->s->quiz->arena, (x->steps.n + 1) * sizeof *calm.step) };
+	for (; calm.n < x->steps.n; calm.n++) {
+		if (!x->steps.step[calm.n].is_request)
 			return true;
-	return false;
-}
-
-/* "one answer has the request add, a crash (kill), the request read, and then a second of waiting." */
-static const char *hint_of(struct arena *a, const struct attack_steps *steps)
-{
-#define X(id, name, takes, flags, undo, title, examples) { name, title " (" name ")" },
-	static const char *const titles[][2] = { FAULT_KINDS(X) };
-#undef X
-	const char *hint = "one answer has";
-	for (const struct attack_step *step = steps->step; step < steps->step + steps->n; step++) {
-		struct slice rest = slice_of(step->command), word = line_take_word(&rest);
-		word = step->is_request ? line_take_word(&rest) : word;
-		const char *phrase = arena_printf(a, "the %s %.*s", step->is_request ? "request" : "command",
-			word.n < 24 ? (int)word.n : 24, word.s);
-		for (size_t i = 0; i < ARRAY_LEN(titles) && !step->is_request; i++)
-			phrase = slice_is(word, titles[i][0]) ? titles[i][1] : phrase;
-		hint = arena_printf(a, "%s %s,", hint, phrase);
+		calm.step[calm.n] = (struct attack_step){ x->steps.step[calm.n].command, PAUSE_MS * NS_PER_MS,
+			.is_request = true, .waits = true };
 	}
-	return arena_printf(a, "%s and then a second of waiting.", hint);
+	return !still_breaks(x, &calm);
 }
 
-static const char *setup_of(struct question_search *s, const struct question *q, const struct test *test, int nodes,
+const char *attack_setup(struct question_search *s, const struct test *test, uint64_t seed, int nodes,
 	int64_t latency_ms)
 {
 	struct buf b = BUF_EMPTY;
 	buf_printf(&b, "scenario: 1\nlab: %s\nnodes: %d\nseed: %llu\nclients: 0\n%s", s->request->lab->id, nodes,
-		(unsigned long long)q->seed, test->disk ? "disk: yes\n" : "");
+		(unsigned long long)seed, test->disk ? "disk: yes\n" : "");
 	if (latency_ms)
 		buf_printf(&b, "latency: %lldms\n", (long long)latency_ms);
 	if (test->config && strchr(test->config, ':')) {
@@ -292,36 +313,35 @@ static bool wins(struct question_search *s, const char *setup, const char *comma
 	return result.outcome == ATTACK_WON;
 }
 
-void question_take_verdict(struct arena *a, struct question *q, const struct result *r)
-{
-	q->rule = arena_printf(a, "%s", r->rule);
-	q->expected = arena_printf(a, "%s", r->expected ? r->expected : "");
-	q->seen = arena_printf(a, "%s", r->seen ? r->seen : "");
-}
-
 /* With a constant latency, removing one step does not move the messages of the others. Some failures need the test's
  * random one. A puzzle cannot run its nodes as other users. */
 enum answer_outcome short_answer_find(struct question_search *s, struct question *q, const struct test *test,
-	const struct attack_steps *steps)
+	uint64_t seed, const struct attack_steps *steps)
 {
 	struct arena *a = &s->quiz->arena;
 	const int64_t latencies_ms[] = { test->network.mean_ns > NS_PER_MS ? test->network.mean_ns / NS_PER_MS : 1, 0 };
-	struct shrinker x = { .s = s, .steps = *steps, .end = s->spent + ANSWER_COST * s->budget / QUIZ_COST };
+	struct shrinker x = { .s = s, .steps = *steps, .end = s->spent + ANSWER_COST };
 	bool repeats = false;
 	for (size_t i = 0; i < ARRAY_LEN(latencies_ms) && !repeats && !s->request->strangers; i++) {
-		x.setup = setup_of(s, q, test, steps->nodes, latencies_ms[i]);
+		x.setup = attack_setup(s, test, seed, steps->nodes, latencies_ms[i]);
 		repeats = shrink_steps(&x);
 	}
 	if (!repeats || x.steps.n > STEPS_MAX)
 		return ANSWER_NONE;
 	simplify(&x);
-	if (!has_fault_or_race(&x.steps))
+	size_t unpruned = x.steps.n;
+	prune(&x);
+	if (x.steps.n < unpruned)
+		simplify(&x);
+	if (!has_fault_or_race(&x))
 		return ANSWER_NEEDS_NO_FAULT;
-	const char *commands = commands_of(a, &x.steps, false), *typed = commands_of(a, &x.steps, true);
-	if (!wins(s, x.setup, commands) || !wins(s, x.setup, typed) || !breaks(s, x.setup, commands, q))
+	struct question answered = *q;
+	answered.has_short_answer = true;
+	answered.setup = x.setup;
+	answered.commands = attack_commands(a, &x.steps, false);
+	if (!wins(s, x.setup, answered.commands) || !wins(s, x.setup, attack_commands(a, &x.steps, true)) ||
+		!breaks(s, x.setup, answered.commands, &answered))
 		return ANSWER_NONE;
-	q->setup = x.setup;
-	q->commands = commands;
-	q->hint = hint_of(a, &x.steps);
+	*q = answered;
 	return ANSWER_FOUND;
 }

@@ -4,6 +4,7 @@
 DLAB_SOAK=1 adds the reference of exactly-once in each language.
 """
 import contextlib
+import fcntl
 import json
 import os
 import re
@@ -146,7 +147,8 @@ class Quiz(Case):
 
     def test_each_change_fails_only_under_faults(self):
         for question in self.questions:
-            self.assertEqual(list(question), ["file", "line", "before", "after", "rule"])
+            self.assertEqual(list(question), ["file", "line", "before", "after", "rule", "hint", "answer",
+                                              "explanation"])
             path = self.work / question["file"]
             text = path.read_text()
             self.assertEqual(text.split("\n")[question["line"] - 1], question["before"])
@@ -170,22 +172,42 @@ class Quiz(Case):
         self.assertEqual(memory.read_text(), first)
 
     def test_every_answer_wins(self):
-        self.assertEqual(self.says("quiz tally", typed="h\nh\n" * 2).count("Solved: "), 2)
+        said = self.says("quiz tally", typed="h\nh\n" * 2)
+        self.assertEqual(said.count("Solved: "), 2)
+        self.assertEqual(said.count("Why it breaks the rule"), 2)
+        self.assertRegex(said, r"Summary Question 1, answer shown: .* Question 2, answer shown: .*--question 1")
         self.assertEqual(contents(self.work), self.untouched)
+
+    def test_an_answer_has_only_what_it_needs_and_is_explained(self):
+        guard = self.questions[self.number_of("not in") - 1]
+        self.assertEqual(guard["hint"], "one answer takes a duplicated message. Think about the message `forward`.")
+        self.assertRegex(guard["answer"], r"\A.*`duplicate .*\n.*`n2 add delta=(\d+)`.*\n.*`n. read`.*\n\Z")
+        delta = int(re.search(r"delta=(\d+)", guard["answer"])[1])
+        self.assertRegex(guard["explanation"], rf"n1 got `.*\n +The changed node .*\b{2 * delta}\b.*\n"
+                                               rf" +The unchanged node .*\b{delta}\b.*\nHarm: ")
+        self.assertIn(f"the unchanged node replies `read_ok value={delta}`", guard["explanation"])
+
+    def test_a_second_quiz_says_that_it_waits_and_can_be_stopped(self):
+        lock = os.open(self.work / ".dlab/quiz", os.O_RDONLY)
+        self.addCleanup(os.close, lock)
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        with self.started() as quiz:
+            self.assertIn("Another quiz", quiz.stderr.readline())
+            quiz.send_signal(signal.SIGINT)
+            self.assertEqual(quiz.wait(), -signal.SIGINT)
+
+    def test_an_edit_during_the_quiz_does_not_move_the_change_to_another_line(self):
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.work, [DLAB, "quiz", "tally", "--question", self.number_of("not in")], 100, 30)
+            terminal.wait("Enter starts")
+            (self.work / "tally/node.py").write_text("\n" + NODE)
+            terminal.press("Enter")
+            terminal.wait("(?s)tally/node.py has changed since the quiz began.*status=3")
 
     def test_without_input_it_lists_the_questions_and_no_answer(self):
         listed = self.dlab("quiz tally")
         self.assertRegex(listed, r"def apply(.*\n)+- +if key not in .*\n\+ +if True:")
         self.assertNotRegex(listed, "\x1b|duplicate")
-
-    def test_a_question_without_a_short_answer_shows_the_run(self):
-        memory = self.work / ".dlab/quiz/tally.json"
-        remembered = json.loads(memory.read_text())
-        remembered["questions"][0]["setup"] = ""
-        memory.write_text(json.dumps(remembered))
-        self.assertNotIn("dlab open", self.says("quiz tally --question 1", typed="h\nq\n"))
-        shown = self.says("quiz tally --question 1", typed="h\nh\n")
-        self.assertRegex(shown, "failed: linearizability.*dlab open .dlab/quiz/tally-1.db")
 
     def test_an_attack_on_the_screen(self):
         with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
@@ -204,7 +226,7 @@ class Quiz(Case):
             terminal.press("r")
             terminal.wait("Goal: ")
             terminal.press(":quit!\r")
-            terminal.wait("(?s)Building two copies.*Solved.*status=0")
+            terminal.wait("(?s)Why it breaks the rule.*Question ., solved: .*status=0")
         self.dlab("test --scenario won.scenario -j 1")
         self.dlab("test --scenario won.scenario -j 1 -- python3 -S tally/node.py")
         self.assertIn("add_ok", self.dlab("demo won.scenario --plain"))
@@ -217,7 +239,7 @@ class Quiz(Case):
                 terminal.press("Enter")
                 terminal.wait("Goal: ")
                 terminal.press("h")
-                terminal.wait(r"Hint: .*(a crash \(kill\)|message duplication).*, and then a second of waiting")
+                terminal.wait("Hint: one answer takes (a crash and a restart|a duplicated message)")
                 terminal.press("h")
                 answer = re.findall("`(.*?)`", terminal.wait("A solution: .*`go 1000`").text)
                 terminal.press("r")
@@ -225,7 +247,7 @@ class Quiz(Case):
                 terminal.press(*(f":{command}\r" for command in answer))
                 terminal.wait('Solved: the changed node breaks "linearizability')
                 terminal.press(":quit!\r")
-                terminal.wait("status=0")
+                terminal.wait("(?s)solved: .*status=0")
 
     def test_an_unsolved_question_says_how_to_return_to_it(self):
         with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
@@ -234,17 +256,25 @@ class Quiz(Case):
             terminal.press("Enter")
             terminal.wait("Goal: ")
             terminal.press(":quit!\r")
-            terminal.wait("(?s)Not solved yet.*dlab quiz tally --question 2.*status=0")
+            terminal.wait("Enter shows the answer")
+            terminal.press("h\r")
+            terminal.wait("(?s)Hint: one answer takes.*Enter shows the answer")
+            terminal.press("s\r")
+            screen = terminal.wait("(?s)Question 2, not solved.*dlab quiz tally --question 2.*status=0")
+            self.assertNotIn("Why it breaks", screen.text)
+
+    def started(self):
+        return subprocess.Popen([DLAB, "quiz", "tally"], cwd=self.work, env={**os.environ, **self.env}, text=True,
+                                stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, start_new_session=True,
+                                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
     def test_ctrl_c_leaves_nothing_behind(self):
         shutil.rmtree(self.work / ".dlab")
-        with subprocess.Popen([DLAB, "quiz", "tally"], cwd=self.work, env={**os.environ, **self.env}, text=True,
-                              stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, start_new_session=True,
-                              preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as quiz:
+        with self.started() as quiz:
             self.assertIn("Changing one line", quiz.stderr.readline())
             os.killpg(quiz.pid, signal.SIGINT)
             self.assertEqual(quiz.wait(), -signal.SIGINT)
-        self.assertFalse((self.work / ".dlab/quiz/tally.json").exists())
+        self.assertIn("Changing one line", self.dlab("quiz tally --question 1"))
 
     def test_refusals(self):
         self.assertIn("no node for raft here", self.says("quiz raft", status=2))
@@ -255,7 +285,56 @@ class Quiz(Case):
         self.assertIn("found no code of tally", self.says("quiz tally", status=3))
 
 
+def add_reference(case, lab, language):
+    """Makes the case's folder a workspace in which this lab is solved."""
+    case.dlab("new", language, "--lang", language)
+    case.work = case.work / language
+    [starter] = (path for path in (case.work / lab).iterdir() if path.is_file())
+    starter.write_text(case.dlab("solution", lab, "--anyway", "--raw"))
+
+
+class Kinds(Case):
+    def test_a_late_save_and_a_race(self):
+        add_reference(self, "lamport", "c")
+        missing = {"+ after_100_ms(dlab_save(", "neither faults nor concurrent requests"}
+        with subprocess.Popen([DLAB, "quiz", "lamport"], cwd=self.work, text=True, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as quiz:
+            listed = ""
+            while missing and (line := quiz.stdout.readline()):
+                listed += line
+                missing = {text for text in missing if text not in " ".join(listed.split())}
+            quiz.terminate()
+        self.assertEqual(missing, set(), listed)
+
+    def test_a_failure_detector_gets_a_question(self):
+        add_reference(self, "heartbeat", "c")
+        self.assertRegex(self.says("quiz heartbeat --question 1"), 'Make it break "(Accuracy|Completeness): ')
+
+    def test_a_lab_without_questions_says_so_at_once(self):
+        add_reference(self, "echo", "python")
+        self.assertIn("There is no quiz for echo", self.dlab("quiz echo"))
+        self.assertEqual(json.loads(dlab("quiz echo --json", cwd=self.work).stdout), {"questions": []})
+        self.assertFalse((self.work / ".dlab/quiz").exists())
+
+    def test_quitting_after_the_first_question_ends_the_search(self):
+        make_workspace(self.work)
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.work, [DLAB, "quiz", "tally"], 100, 30)
+            terminal.wait("(?s)Question 1.*Enter starts")
+            terminal.press("q\r")
+            terminal.wait("(?s)Question 1, skipped.*status=0")
+
+
 class Links(Case):
+    def test_installed_packages_are_used_where_they_are(self):
+        make_workspace(self.work)
+        package = self.work / "node_modules/large/name"
+        package.parent.mkdir(parents=True)
+        package.write_text("x")
+        check = f'assert __import__("os").path.realpath("node_modules/large/name", strict=True) == {str(package)!r}\n'
+        (self.work / "tally/node.py").write_text(check + NODE)
+        self.assertIn("Solved: ", self.says("quiz tally --question 1", typed="h\nh\n"))
+
     def test_linked_code_gives_the_same_questions_and_stays_unchanged(self):
         make_workspace(self.folder / "plain")
         expected = self.dlab("quiz tally --json", cwd="plain").stdout
@@ -322,7 +401,9 @@ class WithoutSandbox(Case):
             terminal.press("r")
             terminal.wait(r"(?s)0\.000 s.*PAUSED.*Goal: ")
             terminal.press(":quit!\r")
-            terminal.wait("status=0")
+            terminal.wait("Enter shows the answer")
+            terminal.press("Enter")
+            terminal.wait("(?s)Why it breaks the rule.*status=0")
         (self.work / "mine.scenario").unlink()
         self.assertEqual(contents(self.work), self.before)
         self.assertFalse((self.work / "documents/new").exists())

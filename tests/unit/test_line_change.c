@@ -116,12 +116,64 @@ static void test_the_changes_of_each_language(void **state)
 	struct line_changes all = line_changes_find(&f->arena, &files);
 	for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
 		const char *found = "";
-		for (const struct line_change *c = all.change; c < all.change + all.n; c++)
+		for (const struct line_change *c = all.change; c < all.change + all.probed; c++)
 			if (strcmp(c->file->path, samples[i].path) == 0)
 				found = arena_printf(&f->arena, "%s%d:%d %.*s\n", found, c->function + 1, c->line + 1,
 					SLICE_ARG(line_trim(slice_of(c->compiled))));
 		assert_string_equal(found, samples[i].changes);
 	}
+}
+
+/* The changes without probes, as they are built. */
+static const struct { const char *path, *text, *changes; } edits[] = {
+	{ "raft/a.py",
+		"LIMIT = 5 + 1\n"
+		"def f(self, t):\n"
+		"    self.time = max(self.time, g(t, 2)) + 1\n"
+		"    late = node.now() > 'a + 1' - t\n"
+		"    while t:\n"
+		"        t = t - 1\n"
+		"    self.node.save('time', [t, 1])  # now\n"
+		"    if not node.save('a', t): return\n",
+		"self.time = self.time + 1\nself.time = g(t, 2) + 1\nself.time = max(self.time, g(t, 2))\n"
+		"late = node.wall() > 'a + 1' - t\nlate = node.now() >= 'a + 1' - t\n"
+		"self.node.timer('time', 100, lambda: self.node.save('time', [t, 1]))  # now\n" },
+	{ "raft/a.c", "void f(void)\n{\n\tx = y * 0.95 / Scale(2);\n\tdlab_save(n->d, \"x\", json);\n}\n",
+		"x = y / Scale(2);\n"
+		"{ void dlab_save_later(struct dlab *, const char *, struct dlab_json); "
+		"dlab_save_later(n->d, \"x\", json); }\n" },
+	{ "raft/a.go", "func f() {\n\tn.Save(\"at\", n.Now())\n}\n",
+		"n.Timer(\"at\", 100, func() { n.Save(\"at\", n.Now()) })\nn.Save(\"at\", n.Wall())\n" },
+	{ "raft/a.ts", "function f() {\n  node.save('a', Math.min(a, b))\n}\n",
+		"node.timer('a', 100, () => node.save('a', Math.min(a, b)));\nnode.save('a', a)\nnode.save('a', b)\n" },
+	{ "raft/A.java", "class A {\n    void f() {\n        node.save(\"a\", a);\n    }\n}\n",
+		"{ Object later = a; node.timer(\"a\", 100, () -> node.save(\"a\", later)); }\n" },
+	{ "raft/a.rs", "fn f() {\n    s.clock = s.clock.max(time);\n}\n", "s.clock = s.clock;\ns.clock = time;\n" },
+};
+
+static void test_calculations_clocks_and_late_saves(void **state)
+{
+	struct fixture *f = *state;
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++)
+		add_file(f, edits[i].path, edits[i].text);
+	struct source_files files = files_of_raft(f);
+	struct line_changes all = line_changes_find(&f->arena, &files);
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		const char *found = "";
+		for (const struct line_change *c = all.change + all.probed; c < all.change + all.n; c++)
+			if (strcmp(c->file->path, edits[i].path) == 0)
+				found = arena_printf(&f->arena, "%s%.*s\n", found, SLICE_ARG(line_trim(slice_of(c->compiled))));
+		assert_string_equal(found, edits[i].changes);
+	}
+}
+
+/* Its parameters look like operands, and a probe around one of them would not build. */
+static void test_a_closure_is_not_a_condition(void **state)
+{
+	struct fixture *f = *state;
+	add_file(f, "raft/a.rs", "fn f() {\n    let is_peer = |id: &&String| *id != me && direct;\n}\n");
+	struct source_files files = files_of_raft(f);
+	assert_int_equal(line_changes_find(&f->arena, &files).probed, 0);
 }
 
 static const struct line_change *best_change(struct fixture *f, const char *code)
@@ -189,6 +241,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_the_changes_of_each_language, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_calculations_clocks_and_late_saves, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_a_closure_is_not_a_condition, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_a_guard_ranks_above_validation_and_sends, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_one_operand_ranks_above_the_whole_condition, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_the_files_are_the_labs_and_those_it_imports, set_up, tear_down),

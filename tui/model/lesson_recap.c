@@ -4,6 +4,7 @@
 
 #include "base/file_list.h"
 #include "base/shorten.h"
+#include "quiz/quiz.h"
 #include "lesson.h"
 
 enum { DAYS_AWAY = 5, LABS_NAMED = 12, BEGUN_NAMED = 3 };
@@ -38,13 +39,12 @@ void lesson_recap_if_due(struct dash *d)
 	lesson_turn_to(d, PAGE_RECAP);
 }
 
-/* A question needs code that protects against a fault, which the first two labs do not have. */
 const struct lab *lesson_quiz_lab(const struct dash *d)
 {
 	for (int i = d->home.n - 1; i >= 0; i--) {
 		const struct home_lab *h = &d->home.lab[i];
 		bool is_meant = d->lesson->page == PAGE_RECAP || h->lab == d->lesson->lab;
-		if (is_meant && h->done && h->tried && !word_in(h->lab->id, "echo sockets"))
+		if (is_meant && h->done && h->tried && !quiz_refusal(h->lab))
 			return h->lab;
 	}
 	return NULL;

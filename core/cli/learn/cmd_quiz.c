@@ -32,14 +32,63 @@ static void note_signal(int signal)
 	stop_signal = signal;
 }
 
-static void show_progress(void *ctx, const struct quiz *quiz, unsigned percent)
+/* What the quiz has told the learner while waiting. */
+struct waiting {
+	bool has_named_search, has_named_other;
+};
+
+static void show_progress(void *ctx, const struct quiz *quiz, bool is_own_search)
 {
-	bool *has_begun = ctx;
-	if (!*has_begun)
-		fputs("Changing one line at a time in a copy of your node. This can take a minute.\n", stderr);
-	*has_begun = true;
-	if (style_of(stderr).terminal)
-		fprintf(stderr, "\r%2u%%  changes tried: %zu  questions: %zu\033[K", percent, quiz->tried, quiz->n);
+	struct waiting *told = ctx;
+	bool *has_named = is_own_search ? &told->has_named_search : &told->has_named_other;
+	if (!*has_named)
+		fputs(is_own_search ? "Changing one line at a time in a copy of your node. This can take a minute.\n\n" :
+			"Another quiz is searching in this workspace. Waiting for it; Ctrl-C stops this one.\n", stderr);
+	*has_named = true;
+	if (is_own_search && style_of(stderr).terminal)
+		fprintf(stderr, "Looking for question %zu: %2u%%, %zu changes tried\033[K\r", quiz->n + 1, quiz->percent,
+			quiz->tried);
+}
+
+/* Until there are n questions, or the search has ended. Returns an exit status. */
+static int await_questions(struct quiz *quiz, const struct quiz_request *request, size_t n)
+{
+	struct err e = { "" };
+	const char *lab = request->lab->id;
+	fflush(stdout);
+	int rc = quiz_wait(quiz, n, &e);
+	fputs(style_of(stderr).terminal ? "\033[K" : "", stderr);
+	if (stop_signal)
+		return EXIT_FAILED;
+	if (rc != 0) {
+		int status = cmd_world(&e);
+		return quiz->fails_to_build ? EXIT_FAILED : status;
+	}
+	if (!quiz->failed_test)
+		return EXIT_PASSED;
+	fprintf(stderr, "Your node does not pass %s yet: it fails the test %s.\nThe quiz needs a node that passes. "
+		"Run `dlab test %s%s`.\n", lab, quiz->failed_test, lab, request->box ? " --box" : "");
+	if (confinement_folder())
+		fputs("If that passes, check where your node writes. The quiz allows only the workspace (by a relative\n"
+			"path), $DLAB_DATA_DIR and $TMPDIR.\n", stderr);
+	return EXIT_FAILED;
+}
+
+/* Prints lines that each end with a newline. The rest of a long one is indented. */
+static void print_lines(const char *title, const char *lines)
+{
+	struct style style = style_of(stdout);
+	printf("%s%s%s\n", style.bold, title, style.off);
+	for (const char *end; (end = strchr(lines, '\n')); lines = end + 1) {
+		char *line = xasprintf("%.*s", (int)(end - lines), lines), *folded = text_fold(line, (size_t)style.width - 9);
+		fputs("  ", stdout);
+		for (const char *at = folded; *at; at++)
+			printf(*at == '\n' ? "%c      " : "%c", *at);
+		putchar('\n');
+		free(folded);
+		free(line);
+	}
+	putchar('\n');
 }
 
 /* Prints the text as a paragraph, and empties it. */
@@ -55,8 +104,9 @@ static void print_json(const struct quiz *quiz)
 {
 	json_t *list = json_array(), *doc = json_pack("{s:o}", "questions", list);
 	for (const struct question *q = quiz->question; q < quiz->question + quiz->n; q++)
-		json_array_append_new(list, json_pack("{s:s, s:i, s:s, s:s, s:s}", "file", q->file, "line", q->line,
-			"before", q->before, "after", q->compiled, "rule", q->rule));
+		json_array_append_new(list, json_pack("{s:s, s:i, s:s, s:s, s:s, s:s, s:s, s:s}", "file", q->file,
+			"line", q->line, "before", q->before, "after", q->compiled, "rule", q->rule, "hint", q->hint,
+			"answer", q->answer, "explanation", q->explanation));
 	json_dumpf(doc, stdout, JSON_INDENT(1) | JSON_ENSURE_ASCII);
 	putchar('\n');
 	json_decref(doc);
@@ -91,7 +141,7 @@ static int run_dlab(const char *const *argv)
 	return status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_WORLD;
 }
 
-/* --- a question with a short answer is a puzzle (stages/manual/scenarios.md) --- */
+/* --- a question is played as a puzzle (stages/manual/scenarios.md) --- */
 
 static void add_setting(struct buf *b, const char *key, struct slice text)
 {
@@ -116,8 +166,7 @@ static void print_puzzle(struct buf *b, const struct question *q, const struct n
 	question_print_code(&text, q, ALL_ROWS);
 	for (const char *at = text.s; *at; at = strchr(at, '\n') + 1)
 		buf_printf(b, "%c%.*s\n", *at == ' ' ? '|' : *at, (int)strcspn(at + 2, "\n"), at + 2);
-	buf_printf(b, "\ncaption: %s, your node still passes every test that has no faults.\n",
-		*q->after ? "With this change" : "Without this line");
+	buf_printf(b, "\ncaption: %s\n", q->claim);
 	text.n = 0;
 	question_print_task(&text, q);
 	add_setting(b, "goal", buf_as_slice(&text));
@@ -164,71 +213,142 @@ static void print_question(const struct question *q)
 	print_paragraph(&b);
 }
 
-/* False if the learner quits. */
-static bool answer_with_run(const struct question *q)
+enum outcome { NOT_ASKED, SKIPPED, NOT_SOLVED, EXPLAINED, SOLVED };
+
+struct sitting {
+	const struct quiz_request *request;
+	bool is_interactive, has_quit;
+	int status;
+	enum outcome outcome[QUIZ_QUESTIONS];
+};
+
+static void explain(const struct question *q, bool is_solved)
 {
-	int key = ask("Work it out on paper. Then h gives a hint, Enter goes on, and q quits:");
-	if (key == 'h') {
-		printf("Hint: %s\n\n", q->hint);
-		key = ask("h shows the failing run, Enter goes on, and q quits:");
-	}
-	if (key == 'h') {
-		run_dlab((const char *[]){ "dlab", "replay", q->run_file, "--story", NULL });
-		printf("\nTo step through this run: dlab open %s\n\n", path_from_here(q->run_file));
-	}
-	return key != 'q';
+	print_lines(is_solved ? "Solved. Compare your attack with this answer:" : "One answer:", q->answer);
+	print_lines("Why it breaks the rule:", q->explanation);
+	printf("To step through this run: dlab open %s\n\n", path_from_here(q->run_file));
 }
 
-/* Without a terminal, every question is printed, also after the input has ended. */
-static int ask_questions(const struct quiz *quiz, const struct quiz_request *request, size_t first, size_t end)
+static void warn_of_limits(const struct question *q)
 {
-	struct style style = style_of(stdout);
-	bool is_interactive = style.terminal && isatty(STDIN_FILENO), goes_on = true;
-	for (size_t i = first; i < end && !stop_signal && (goes_on || !is_interactive); i++) {
-		const struct question *q = &quiz->question[i];
-		printf("%sQuestion %zu of %zu%s\n", style.bold, i + 1, quiz->n, style.off);
-		bool only_lists = !is_interactive && input_has_ended();
-		if (only_lists || !q->setup || is_interactive)
-			print_question(q);
-		if (only_lists || !q->setup) {
-			goes_on = only_lists || answer_with_run(q);
-			continue;
+	struct buf b = BUF_EMPTY;
+	buf_printf(&b, "%s The solution that the cluster can play has only the steps that mattered in a test, and may need "
+		"that test's other requests.", q->is_judged ? "dlab knows no short attack here, but it will recognize one." :
+		"Only a test can check this rule, so the cluster will not tell you that you have won. Make the changed node "
+		"give a wrong reply, and then compare your attack with the answer.");
+	print_paragraph(&b);
+}
+
+/* Without a terminal, the input goes to the cluster, and the explanation follows in any case. */
+static enum outcome ask_question(struct sitting *s, const struct question *q, size_t number)
+{
+	enum outcome outcome = SKIPPED;
+	if (!q->has_short_answer)
+		warn_of_limits(q);
+	for (int key = '\n'; outcome < EXPLAINED; key = 'a') {
+		if (s->is_interactive)
+			key = ask(outcome == SKIPPED ? "Enter starts the changed node (h: hint, a: answer, s: skip, q: quit):" :
+				"Enter shows the answer (t: try again, h: hint, s: skip, q: quit):");
+		s->has_quit = key == 'q';
+		if (key == 'q' || key == 's')
+			return outcome;
+		if (key == 'h') {
+			struct buf hint = BUF_EMPTY;
+			buf_printf(&hint, "Hint: %s", q->hint);
+			print_paragraph(&hint);
+		} else if (key == 'a' || (key == '\n' && outcome == NOT_SOLVED)) {
+			outcome = EXPLAINED;
+		} else if (key == 't' || key == '\n') {
+			int status = attack(s->request, q, number);
+			s->status = status > EXIT_FAILED ? status : EXIT_PASSED;
+			outcome = status == EXIT_PASSED ? SOLVED : NOT_SOLVED;
+			if (s->status || stop_signal)
+				return outcome;
+			putchar('\n');
 		}
-		int key = is_interactive ? ask("Enter starts the changed node, s skips this question, and q quits:") : '\n';
-		goes_on = key != 'q';
-		int status = key == 'q' || key == 's' ? EXIT_FAILED : attack(request, q, i + 1);
-		if (status > EXIT_FAILED)
-			return status;
-		if (is_interactive && key != 'q' && status != EXIT_PASSED)
-			printf("Not solved yet. To return to it: dlab quiz %s --question %zu\n", request->lab->id, i + 1);
-		puts(status == EXIT_PASSED && is_interactive ? "Solved.\n" : "");
 	}
-	return EXIT_PASSED;
+	explain(q, outcome == SOLVED);
+	return outcome;
 }
 
-static int present(const struct quiz *quiz, const struct quiz_request *request, const struct options *o)
+static void print_summary(const struct sitting *s, const struct quiz *quiz)
 {
-	const char *lab = request->lab->id;
-	if (quiz->failed_test) {
-		fprintf(stderr, "Your node does not pass %s yet: it fails the test %s.\nThe quiz needs a node that passes. "
-			"Run `dlab test %s%s`.\n", lab, quiz->failed_test, lab, request->box ? " --box" : "");
-		if (confinement_folder())
-			fputs("If that passes, check where your node writes. The quiz allows only the workspace (by a relative\n"
-				"path), $DLAB_DATA_DIR and $TMPDIR.\n", stderr);
-		return EXIT_FAILED;
+	static const char *const words[] = { [SKIPPED] = "skipped", [NOT_SOLVED] = "not solved",
+		[EXPLAINED] = "answer shown", [SOLVED] = "solved" };
+	struct buf b = BUF_EMPTY;
+	size_t open = 0;
+	for (size_t i = 0; i < quiz->n; i++) {
+		if (s->outcome[i] == NOT_ASKED)
+			continue;
+		buf_printf(&b, "Question %zu, %s: ", i + 1, words[s->outcome[i]]);
+		text_add(&b, slice_of(quiz->question[i].file), SIZE_MAX, false);
+		buf_printf(&b, ", line %d, protects \"", quiz->question[i].line);
+		text_add(&b, slice_of(quiz->question[i].rule), SIZE_MAX, false);
+		buf_str(&b, "\".\n");
+		open = open || s->outcome[i] == SOLVED ? open : i + 1;
 	}
+	if (open)
+		buf_printf(&b, "To try again: dlab quiz %s --question %zu\n", s->request->lab->id, open);
+	if (b.n)
+		print_lines("Summary", b.s);
+	buf_done(&b);
+}
+
+static void note_shortage(FILE *out, const struct quiz *quiz)
+{
 	if (quiz->n < QUIZ_QUESTIONS)
-		fprintf(o->json ? stderr : stdout, "dlab found %s after trying %zu of %zu possible changes.\n"
+		fprintf(out, "dlab found %s after trying %zu of %zu possible changes.\n"
 			"That does not mean that the other lines are unnecessary.\n\n",
 			quiz->n == 0 ? "no question" : quiz->n == 1 ? "only one question" : "only two questions", quiz->tried,
 			quiz->changes);
+}
+
+/* Each question is asked as soon as the search has found it. Without a terminal, the questions that remain at the end
+ * of the input are only listed. */
+static int ask_questions(struct quiz *quiz, const struct quiz_request *request, const struct options *o)
+{
+	struct style style = style_of(stdout);
+	struct sitting s = { .request = request, .is_interactive = style.terminal && isatty(STDIN_FILENO) };
+	size_t first = o->question ? (size_t)o->question : 1, last = o->question ? first : QUIZ_QUESTIONS;
+	for (size_t number = first; number <= last && !s.has_quit && !s.status; number++) {
+		if ((s.status = await_questions(quiz, request, number)) != EXIT_PASSED)
+			break;
+		if (quiz->n < number) {
+			note_shortage(stdout, quiz);
+			s.status = o->question ? cmd_usage(&cmd_quiz, "there is no question %zu", number) : EXIT_PASSED;
+			break;
+		}
+		const struct question *q = &quiz->question[number - 1];
+		printf("%sQuestion %zu%s\n", style.bold, number, style.off);
+		bool only_lists = !s.is_interactive && input_has_ended();
+		if (only_lists || s.is_interactive)
+			print_question(q);
+		if (!only_lists)
+			s.outcome[number - 1] = ask_question(&s, q, number);
+	}
+	print_summary(&s, quiz);
+	return s.status;
+}
+
+static int list_questions(struct quiz *quiz, const struct quiz_request *request, const struct options *o)
+{
+	int status = await_questions(quiz, request, SIZE_MAX);
+	if (status != EXIT_PASSED)
+		return status;
+	note_shortage(stderr, quiz);
 	if ((size_t)o->question > quiz->n)
 		return cmd_usage(&cmd_quiz, "there is no question %d", (int)o->question);
-	if (o->json)
-		print_json(quiz);
-	return o->json ? EXIT_PASSED : o->question ?
-		ask_questions(quiz, request, (size_t)o->question - 1, (size_t)o->question) :
-		ask_questions(quiz, request, 0, quiz->n);
+	print_json(quiz);
+	return EXIT_PASSED;
+}
+
+/* The copies link to the workspace's packages (node_copy.h), and the sandbox mounts toolchains read-only. */
+static void share_packages(const struct workspace *w)
+{
+	const char *others = getenv("DLAB_TOOLCHAINS");
+	char *folders = xasprintf("%s:%s/" PACKAGES_FOLDER, others ? others : "", w->root);
+	setenv("DLAB_TOOLCHAINS", folders, 1);
+	free(folders);
 }
 
 /* Without the sandbox, Landlock protects the user's files. Without that too, only the user can accept the risk. */
@@ -250,9 +370,16 @@ static int quiz_lab(const struct workspace *w, const struct lab *lab, const stru
 	struct err e = { "" };
 	struct quiz quiz;
 	struct locked_folder writable = { 0 };
-	bool has_begun = false;
+	struct waiting told = { 0 };
 	if (!json_get(json_get(w->doc, "labs"), lab->id))
 		return cmd_usage(&cmd_quiz, "there is no node for %s here; run this in the workspace where it passes", lab->id);
+	if (quiz_refusal(lab)) {
+		fprintf(o->json ? stderr : stdout, "There is no quiz for %s, because %s.\n", lab->id, quiz_refusal(lab));
+		if (o->json)
+			print_json(&(struct quiz){ 0 });
+		return EXIT_PASSED;
+	}
+	share_packages(w);
 	int sandbox = box_check(&e);
 	if (sandbox == BOX_SHORTAGE || (sandbox != 0 && protect_files(&writable, o, &e) != 0))
 		return cmd_world(&e);
@@ -260,15 +387,12 @@ static int quiz_lab(const struct workspace *w, const struct lab *lab, const stru
 		box_use_path();
 	char *folder = xasprintf("%s/quiz", w->state);
 	const struct quiz_request request = { .workspace = w, .lab = lab, .folder = folder, .box = sandbox == 0,
-		.follows_links = true, .stop = &stop_signal, .progress = show_progress, .ctx = &has_begun };
+		.follows_links = true, .stop = &stop_signal, .progress = show_progress, .ctx = &told };
 	static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
 		sigaction(signals[i], &(struct sigaction){ .sa_handler = note_signal }, NULL);
-	int rc = quiz_find(&quiz, &request, &e);
-	if (!quiz.is_remembered)
-		fputs(style_of(stderr).terminal ? "\r\033[K\n" : "", stderr);
-	rc = stop_signal ? 0 : rc != 0 ? cmd_world(&e) : present(&quiz, &request, o);
-	rc = quiz.fails_to_build ? EXIT_FAILED : rc;
+	int rc = quiz_begin(&quiz, &request, &e) != 0 ? cmd_world(&e) :
+		(o->json ? list_questions : ask_questions)(&quiz, &request, o);
 	quiz_done(&quiz);
 	confinement_end(&writable);
 	free(folder);
@@ -304,7 +428,7 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "question", .value = "N", OPTION_NUMBER(struct options, question, 1, QUIZ_QUESTIONS),
 	  .help = "ask only this question" },
-	{ .name = "json", OPTION_FLAG(struct options, json), .help = "list the questions as JSON, and start no cluster" },
+	{ .name = "json", OPTION_FLAG(struct options, json), .help = "list the questions and answers as JSON, and start no cluster" },
 	{ .name = "yes", OPTION_FLAG(struct options, yes),
 	  .help = "run the changed node even if this machine cannot keep it away from your files" },
 	{ 0 },
@@ -315,8 +439,9 @@ const struct command cmd_quiz = {
 	.arguments = "[LAB] [OPTIONS]",
 	.summary = "Find out why a line is in your code",
 	.help = "Changes one line in a copy of your passing node, and asks you to make that copy\n"
-		"break a safety rule. There are up to three questions, and the same code always\n"
-		"gets the same ones. Your files and points do not change. See `dlab guide quiz`.\n"
+		"break a rule. There are up to three questions, each with an explanation, and the\n"
+		"same code always gets the same ones. Your files and points do not change.\n"
+		"See `dlab guide quiz`.\n"
 		"Exit status: 0 the quiz ran, 1 the node does not pass, 2 usage error, 3 system error.",
 	.completes = "@labs",
 	.options = options,
