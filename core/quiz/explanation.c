@@ -31,8 +31,7 @@ static const struct { const char *commands, *name, *credit; } fault_classes[] = 
 struct comparison {
 	struct question_search *s;
 	struct question *q;
-	const struct run_spec *spec;
-	const struct result *failure;
+	const struct job *job; /* the changed node's */
 	struct store_loaded changed;
 	struct attack_steps steps; /* of the changed node's run */
 	const struct event *message; /* the first one that a fault has hit; or NULL */
@@ -119,22 +118,37 @@ static void keep_needed_steps(struct attack_steps *steps)
 	*steps = kept;
 }
 
+/* The command for a lie may end with the test that it comes from. */
+static const char *words_before(const struct comparison *c, const struct attack_step *x)
+{
+	struct arena *a = &c->s->quiz->arena;
+	struct slice rest = slice_of(x->command), verb = line_take_word(&rest);
+	if (x->is_request)
+		return "a client sends";
+	if (!slice_is(verb, "lie"))
+		return arena_printf(a, "%s:", fault_info(fault_kind_find(verb))->title);
+	for (const struct test *t = c->s->request->lab->tests; t->id; t++)
+		if (strcmp(strrchr(x->command, ' ') + 1, t->id) == 0)
+			return arena_printf(a, "a Byzantine fault (%s):", t->title);
+	return "a Byzantine fault:";
+}
+
 /* Faults of one kind that come at one instant, such as the cuts of a partition, share a line. */
 static const char *answer_of(struct comparison *c)
 {
 	struct buf b = BUF_EMPTY;
+	const struct test *test = c->job->spec.test;
 	size_t lines = 0;
 	if (!c->q->has_short_answer) {
 		keep_needed_steps(&c->steps);
 		c->q->commands = attack_commands(&c->s->quiz->arena, &c->steps, false);
-		buf_printf(&b, "Clients send requests as in the test %s. These steps matter:\n", c->spec->test->id);
+		buf_printf(&b, "Clients send requests as in the test %s (%s). These steps matter:\n", test->id,
+			test->title ? test->title : "");
 	}
 	for (const struct attack_step *x = c->steps.step, *end = x + c->steps.n; x < end; x++, lines++) {
 		const struct event *e = trace_at(c->changed.trace, x->seq);
 		size_t verb = strcspn(x->command, " ");
-		int kind = fault_kind_find((struct slice){ x->command, verb });
-		buf_printf(&b, "At %.3f s, %s%s `%s`", event_seconds(e), x->is_request ? "a client sends" :
-			kind < 0 ? "a fault" : fault_info(kind)->title, x->is_request ? "" : ":", x->command);
+		buf_printf(&b, "At %.3f s, %s `%s`", event_seconds(e), words_before(c, x), x->command);
 		while (!x->is_request && x + 1 < end && trace_at(c->changed.trace, x[1].seq)->t_ns == e->t_ns &&
 			strncmp(x->command, x[1].command, verb + 1) == 0)
 			buf_printf(&b, ", `%s`", (++x)->command);
@@ -212,21 +226,27 @@ static void name_faults(struct comparison *c, const json_t *parting)
 		"both versions do the same.\n", faults, c->q->credit, alike);
 }
 
+static void take_steps(void *ctx, const struct trace *trace, const struct history *history)
+{
+	struct comparison *c = ctx;
+	c->steps = attack_steps_of_run(&c->s->quiz->arena, trace, history, c->job);
+}
+
 static void compare(void *ctx, const struct trace *real, const struct history *real_history)
 {
 	struct comparison *c = ctx;
 	struct arena *a = &c->s->quiz->arena;
 	struct buf b = BUF_EMPTY;
-	json_t *parting = parting_find(c->changed.trace, real, c->failure->evidence, EVIDENCE_MAX);
-	c->steps = attack_steps_of_run(a, c->changed.trace, c->changed.history, c->failure);
+	const struct result *failure = &c->job->result;
+	json_t *parting = parting_find(c->changed.trace, real, failure->evidence, EVIDENCE_MAX);
 	buf_str(&b, c->q->explanation);
 	if (parting)
 		parting_print(&b, parting, "The changed node", "The unchanged node");
-	add_sentence(&b, "Harm: ", c->failure->seen);
-	add_sentence(&b, "Expected: ", c->failure->expected);
+	add_sentence(&b, "Harm: ", failure->seen);
+	add_sentence(&b, "Expected: ", failure->expected);
 	add_right_value(&b, c, real_history);
 	c->q->explanation = buf_take(a, &b).s;
-	c->q->rule = arena_printf(a, "%s", c->failure->rule);
+	c->q->rule = arena_printf(a, "%s", failure->rule);
 	c->q->answer = answer_of(c);
 	name_faults(c, parting);
 	json_decref(parting);
@@ -235,8 +255,10 @@ static void compare(void *ctx, const struct trace *real, const struct history *r
 bool question_explain(struct question_search *s, struct question *q, const struct run_spec *spec)
 {
 	struct question explained = *q;
-	struct job changed = { .spec = *spec, .store_path = arena_printf(&s->quiz->arena, "%s", q->run_file) };
-	struct comparison c = { .s = s, .q = &explained, .spec = spec, .failure = &changed.result };
+	struct comparison c = { .s = s, .q = &explained };
+	struct job changed = { .spec = *spec, .store_path = arena_printf(&s->quiz->arena, "%s", q->run_file),
+		.keep = take_steps, .keep_ctx = &c };
+	c.job = &changed;
 	struct job real = { .spec = *spec, .keep = compare, .keep_ctx = &c };
 	bool is_caught = search_run(s, &s->changed, &changed) && search_has_caught(&changed.result);
 	struct store_run *file = is_caught ? store_open(q->run_file, s->err) : NULL;

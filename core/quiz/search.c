@@ -19,8 +19,10 @@ enum { RANK_LAST = 25, RANK_HOPELESS = -20, RANK_ONLY_AFTER_FAULTS = 45, RANK_PE
 enum { RANK_NEVER_BEFORE_FAULTS = 20, RANK_PER_SURVIVOR = 5 };
 /* Most changes that fail without faults are plain bugs, so only this much is spent on telling races from them. */
 enum { RACES_COST = QUIZ_COST / 6 };
-/* The weaker questions are kept in reserve until the others are used up, or this much of the budget is. */
-enum { RESERVE_COST = QUIZ_COST * 7 / 10, RANK_RESERVE = 1000, ENOUGH_QUESTIONS = 2, FAULT_SHRINK_COST = 4000 };
+/* The weaker questions are kept in reserve until the others are used up, or this much of the budget is. The
+ * learner waits less long for the first question. */
+enum { RESERVE_COST = QUIZ_COST * 6 / 10, FIRST_RESERVE_COST = QUIZ_COST * 3 / 10 };
+enum { RANK_RESERVE = 1000, ENOUGH_QUESTIONS = 2, FAULT_SHRINK_COST = 4000 };
 
 /* A question may be about these properties too. They are not safety, because their checks depend on time, as a
  * failure detector's do. */
@@ -157,7 +159,7 @@ static void observe(void *ctx, const struct trace *trace, const struct history *
 		for (size_t i = 1; i < history_count(history); i++)
 			b->has_race |= history_at(history, i)->call_seq < history_at(history, i - 1)->return_seq;
 	} else if (o->wants_steps) {
-		o->steps = attack_steps_of_run(&s->quiz->arena, trace, history, &o->job.result);
+		o->steps = attack_steps_of_run(&s->quiz->arena, trace, history, &o->job);
 	}
 }
 
@@ -514,7 +516,7 @@ static int priority_of(const struct finder *f, size_t change)
 	if (state->is_over || (removes_storage && has_enough) || (above_limit <= 0 && !state->unanswered))
 		return 0;
 	if (state->unanswered)
-		return f->s->spent < RESERVE_COST ? 2 * RANK_RESERVE : 5 * RANK_RESERVE;
+		return f->s->spent < (f->s->quiz->n ? RESERVE_COST : FIRST_RESERVE_COST) ? 2 * RANK_RESERVE : 5 * RANK_RESERVE;
 	if (removes_storage)
 		return above_limit + (f->s->spent < RESERVE_COST ? RANK_RESERVE : 4 * RANK_RESERVE);
 	return above_limit + 3 * RANK_RESERVE;

@@ -66,7 +66,7 @@ struct attack_steps {
 
 /* What led to the run's failure. */
 struct attack_steps attack_steps_of_run(struct arena *, const struct trace *, const struct history *,
-	const struct result *);
+	const struct job *);
 
 /* One to a line. When a player types them, a nanosecond passes before the first one and after each. */
 const char *attack_commands(struct arena *, const struct attack_steps *, bool is_typed);

@@ -12,6 +12,7 @@
 #include "session/attack.h"
 #include "trace/call_origin.h"
 #include "trace/loops.h"
+#include "verdict/body_text.h"
 #include "search.h"
 
 enum { STEPS_MAX = 10, WINDOW_MAX = 36, ANSWER_COST = 4000, PAUSE_MS = 1000, COMMAND_MAX = 200, EVENTS_MAX = 50000 };
@@ -52,6 +53,21 @@ static const char *fault_command(struct arena *a, const struct lanes *lanes, con
 	return command;
 }
 
+/* "lie n1 view-mute", from the note that names the Byzantine nodes. Without a test's name, they tell the usual lie. */
+static const char *lie_command(struct arena *a, const struct lanes *lanes, const struct event *note,
+	const struct test *t)
+{
+	const struct scenario *s = scenario_of_test(t);
+	for (size_t i = 0; s && i < s->actions_n; i++)
+		if (code_starts_with(slice_of(s->actions[i].text), "lie"))
+			return arena_printf(a, "%s", s->actions[i].text);
+	const char *command = "lie";
+	for (int node = 0; node < lanes->nodes; node++)
+		if (body_find(note->text, slice_of(lane_name(lanes, node))))
+			command = arena_printf(a, "%s %s", command, lane_name(lanes, node));
+	return t->storms ? command : arena_printf(a, "%s %s", command, t->id);
+}
+
 static bool is_cited(const struct result *r, uint64_t seq)
 {
 	for (int i = 0; i < EVIDENCE_MAX; i++)
@@ -61,8 +77,9 @@ static bool is_cited(const struct result *r, uint64_t seq)
 }
 
 struct attack_steps attack_steps_of_run(struct arena *a, const struct trace *trace, const struct history *history,
-	const struct result *r)
+	const struct job *j)
 {
+	const struct result *r = &j->result;
 	const struct lanes *lanes = trace_lanes(trace);
 	struct attack_steps all = { .nodes = lanes->nodes };
 	const struct op **op_at = xcalloc(trace_count(trace) + 1, sizeof *op_at);
@@ -82,7 +99,9 @@ struct attack_steps attack_steps_of_run(struct arena *a, const struct trace *tra
 			last_ns = e->t_ns;
 		if (!step.is_evidence && (e->t_ns > r->t_ns || (op && op_origin(op, lanes->nodes) == ORIGIN_POLL)))
 			continue;
-		step.command = op ? request_command(a, lanes, op) : fault_command(a, lanes, e, ready >= lanes->nodes);
+		step.command = op ? request_command(a, lanes, op) :
+			event_names_byzantine_nodes(e) ? lie_command(a, lanes, e, j->spec.test) :
+			fault_command(a, lanes, e, ready >= lanes->nodes);
 		if (!step.command || strpbrk(step.command, "#$\\") || strlen(step.command) > COMMAND_MAX ||
 			run_command_check(lanes, slice_of(step.command), false, &(struct err){ "" }) != 0)
 			continue;

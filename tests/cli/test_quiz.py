@@ -306,9 +306,11 @@ class Kinds(Case):
             quiz.terminate()
         self.assertEqual(missing, set(), listed)
 
-    def test_a_failure_detector_gets_a_question(self):
+    def test_a_failure_detector_gets_a_question_that_can_be_played(self):
         add_reference(self, "heartbeat", "c")
-        self.assertRegex(self.says("quiz heartbeat --question 1"), 'Make it break "(Accuracy|Completeness): ')
+        said = self.says("quiz heartbeat --question 1", typed="h\nh\n")
+        self.assertRegex(said, "Only a test can check this rule.*Hint: one answer takes.*Why it breaks the rule")
+        self.assertRegex(said, 'protects "(Accuracy|Completeness): ')
 
     def test_a_lab_without_questions_says_so_at_once(self):
         add_reference(self, "echo", "python")

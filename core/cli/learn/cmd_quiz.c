@@ -428,7 +428,8 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "question", .value = "N", OPTION_NUMBER(struct options, question, 1, QUIZ_QUESTIONS),
 	  .help = "ask only this question" },
-	{ .name = "json", OPTION_FLAG(struct options, json), .help = "list the questions and answers as JSON, and start no cluster" },
+	{ .name = "json", OPTION_FLAG(struct options, json),
+	  .help = "list the questions and answers as JSON, and start no cluster" },
 	{ .name = "yes", OPTION_FLAG(struct options, yes),
 	  .help = "run the changed node even if this machine cannot keep it away from your files" },
 	{ 0 },
