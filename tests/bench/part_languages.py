@@ -1,9 +1,10 @@
 """Where the time of a whole lab goes, for each language that has a reference solution, plain and graded (--box).
 
 Each lab runs in a new workspace with one worker, as in grading. Compiling is not counted.
+It ends with a whole test of raft in each language, as a ratio to C. TypeScript stands for JavaScript there.
 
 BENCH_LABS       the labs (default: the main path)
-BENCH_LANGUAGES  the languages (default: all six)
+BENCH_LANGUAGES  the languages (default: all seven)
 BENCH_MODES      plain or graded (default: both)
 BENCH_STORMS     how many storms to run, with no directed test (default: 100)
 BENCH_FULL       run the whole lab instead; for all labs and languages, that takes hours
@@ -15,14 +16,18 @@ import os
 import shutil
 import statistics
 import subprocess
+import sys
 from pathlib import Path
 
 from timing import DLAB, ROOT, TINY, chosen_labs, time_test
 
-# For each language: the tool that it needs, and the folder of a lab's sources in a workspace.
-LANGUAGES = {"python": ("python3", "{lab}"), "c": ("cc", "{lab}"), "go": ("go", "{lab}"),
-             "javascript": ("node", "{lab}"), "java": ("javac", "src/main/java/{package}"),
-             "rust": ("cargo", "{lab}/src")}
+sys.path.append(str(ROOT / "tests/sdk"))
+from solutions import install_solution
+
+# The tool that each language needs.
+LANGUAGES = {"python": "python3", "c": "cc", "go": "go", "javascript": "node", "typescript": "node", "java": "javac",
+             "rust": "cargo"}
+RAFT_GOALS = {"python": 4, "go": 4, "typescript": 4, "java": 4, "rust": 2}  # times the CPU time of C
 MODES = {"plain": [], "graded": ["--box"]}
 STORMS = os.environ.get("BENCH_STORMS", "2" if TINY else "" if os.environ.get("BENCH_FULL") else "100")
 SLOWDOWN_GOAL = 1.1  # against the other dlab; it allows for noise
@@ -44,12 +49,10 @@ class Subject:
         work = self.folder / language
         if not work.exists():
             subprocess.run([self.dlab, "new", work, "--lang", language], check=True, stdout=subprocess.DEVNULL)
-        sources = work / LANGUAGES[language][1].format(lab=lab, package=lab.replace("-", "_"))
-        shutil.rmtree(sources)
-        shutil.copytree(self.root / "solutions" / lab / language, sources, ignore=shutil.ignore_patterns("go.mod"))
+        install_solution(work, lab, language, self.root)
         entry = json.loads((work / "dlab.json").read_text())["labs"][lab]
         if language == "python" and not (work / entry["run"][-1]).exists():  # a module's name has no hyphen
-            shutil.copy(min(sources.glob("*.py")), work / entry["run"][-1])
+            shutil.copy(min((work / lab).glob("*.py")), work / entry["run"][-1])
         if "build" in entry:
             subprocess.run(entry["build"], cwd=work, check=True)
         return entry["run"]
@@ -87,6 +90,17 @@ def compare_with_python(report, seconds):
             report.at_most(f"{lab}, {language}, {mode}, against Python", ratio, 2, f"{ratio:.2f} times")
 
 
+def compare_raft_with_c(report, this, languages):
+    options = ["-j", "1", *(["-t", "elect-one"] if TINY else [])]
+    seconds = {language: time_test(this.dlab, "raft", options, this.build("raft", language),
+                                   this.folder / language).cpu_seconds
+               for language in ("c", *(name for name in RAFT_GOALS if name in languages))}
+    for language, took in list(seconds.items())[1:]:
+        ratio = took / seconds["c"]
+        report.at_most(f"a whole raft test, {language}, against C", ratio, RAFT_GOALS[language],
+                       f"{ratio:.1f} times ({took:.1f} s and {seconds['c']:.1f} s of CPU)")
+
+
 def compare_with_other(report, now, before):
     speedups = {key: before[key] / now[key] for key in before}
     python = [key for key in before if key[1:] == ("python", "plain")]
@@ -102,10 +116,10 @@ def installed_languages(report):
     for language in os.environ.get("BENCH_LANGUAGES", "python c" if TINY else "").split() or LANGUAGES:
         if language not in LANGUAGES:
             raise SystemExit(f"bench: the languages are {', '.join(LANGUAGES)}")
-        if shutil.which(LANGUAGES[language][0]):
+        if shutil.which(LANGUAGES[language]):
             yield language
         else:
-            report.line(language, f"not measured: {LANGUAGES[language][0]} is not installed")
+            report.line(language, f"not measured: {LANGUAGES[language]} is not installed")
 
 
 def other_subject(folder):
@@ -129,5 +143,7 @@ def run(report, folder):
         if this.has(*key[:2]):
             measure_row(report, this, other, key)
     compare_with_python(report, this.seconds)
+    if "raft" in labs and "c" in languages:
+        compare_raft_with_c(report, this, languages)
     if other and other.seconds:
         compare_with_other(report, this.seconds, other.seconds)

@@ -14,6 +14,7 @@ import sys
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import ROOT, SOAK, main
 import workspace  # first, because it sets PATH
+from solutions import install_solution
 import starters
 
 QUICK_TESTS = {"echo": ["--seed", "1", "-t", "garbage"], "broadcast": ["--seed", "1", "-t", "garbage", "-t", "storm"]}
@@ -32,7 +33,7 @@ class Language:
         self.entries = json.loads((self.work / "dlab.json").read_text())["labs"]
 
     def solve(self, lab):
-        shutil.copytree(ROOT / "solutions" / lab / self.name, self.work / lab, dirs_exist_ok=True)
+        install_solution(self.work, lab, self.name)
 
     def inferred_entry(self):
         return self.entries["echo"]
@@ -47,7 +48,8 @@ class Language:
                   *command_of("sockets"), status=1)
         run = json.loads((self.work / "sockets.json").read_text())["tests"][0]["runs"][0]
         self.assertFalse(run["start_failed"], run)
-        everything = {path.parent.name: [] for path in sorted(ROOT.glob(f"solutions/*/{self.name}"))}
+        everything = {path.parent.name: [] for path in sorted(ROOT.glob(f"solutions/*/{self.name}"))
+                      if not path.parent.name.startswith("raft")}  # short_route.py has those
         quick = {lab: tests for lab, tests in QUICK_TESTS.items() if lab in everything}
         for lab, tests in (everything if SOAK else quick).items():
             self.solve(lab)
@@ -112,10 +114,6 @@ node.run();
 class Java(Language, starters.StarterCase):
     name, sdk = "java", "Dlab.java"
 
-    def solve(self, lab):
-        package = lab.replace("-", "_")
-        shutil.copy(ROOT / "solutions" / lab / "java/Main.java", self.work / "src/main/java" / package)
-
     def test_grading_ignores_submitted_classes(self):
         (self.work / "bin/java/echo").mkdir(parents=True)
         for name in ("Main", "Dlab"):
@@ -131,9 +129,6 @@ class Java(Language, starters.StarterCase):
 
 class Rust(Language, starters.StarterCase):
     name, sdk = "rust", "dlab.rs"
-
-    def solve(self, lab):
-        shutil.copy(ROOT / "solutions" / lab / "rust/main.rs", self.work / lab / "src")
 
     def inferred_entry(self):
         return {"run": ["bin/echo"], "build": ["make", "-s", "-f", "rust.mk", "bin/echo"]}

@@ -139,7 +139,11 @@ def java_check(work: Path, programs: list[Path]) -> Check:
 def rust_check(work: Path, programs: list[Path]) -> Check:
     rustc = "rustc --edition 2021 -D warnings --emit=metadata"
     commands = [f"{rustc} --crate-type rlib dlab.rs"] if (work / "dlab.rs").exists() else []
-    commands += [f"{rustc} -L . --extern dlab {shlex.quote(str(program))}" for program in programs]
+    # The solution of raft is also a library, on which that of raft-kv depends.
+    library = ROOT / "solutions/raft/rust/lib.rs"
+    commands.append(f"{rustc} -L . --extern dlab --crate-type rlib --crate-name raft {shlex.quote(str(library))}")
+    commands += [f"{rustc} -L . --extern dlab --extern raft {shlex.quote(str(program))}" for program in programs
+                 if program.name == "main.rs" or program.parent.name != "solutions_raft_rust"]
     # The distribution's compiler comes first, because newer ones add warnings.
     return Check("rustc", ["sh", "-ec", "\n".join(["PATH=/usr/bin:$PATH", *commands])], work)
 
