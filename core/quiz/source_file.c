@@ -7,6 +7,7 @@
 #include "base/compare.h"
 #include "base/file_list.h"
 #include "base/files.h"
+#include "base/imports.h"
 #include "learner/study/changes.h"
 #include "scenario/run_command.h"
 
@@ -207,6 +208,7 @@ struct source_files source_files_of_lab(struct arena *a, const struct workspace 
 	struct source_files all = { 0 };
 	struct file_list tree = source_tree_list(a, copy);
 	char *main_file = lab_main_file(w, lab), *folder = lab_code_folder(w, lab->id);
+	const struct file_list folders = imported_folders(a, copy, folder);
 	file_list_add(a, &tree, main_file); /* it may be in a folder such as bin/ */
 	for (int imports = 0; imports < 2; imports++)
 		for (size_t i = 0; i < tree.n; i++) {
@@ -215,7 +217,8 @@ struct source_files source_files_of_lab(struct arena *a, const struct workspace 
 				continue;
 			bool is_own = strcmp(path, main_file) == 0 ||
 				(slice_starts_with(slice_of(path), folder) && path[strlen(folder)] == '/');
-			bool is_wanted = imports ? !is_own && is_imported(a, &all, path) : is_own;
+			bool is_wanted = imports ? !is_own && (imports_include(folders, path) || is_imported(a, &all, path)) :
+				is_own;
 			if (is_wanted && is_new_file(a, &all, copy, path))
 				add_file(a, &all, copy, path);
 		}

@@ -174,6 +174,15 @@ static void print_kept(const struct reset *r)
 	free(kept);
 }
 
+static void warn_of_importers(const struct reset *r)
+{
+	const char *lab;
+	json_t *entry;
+	json_object_foreach(json_get(r->w.doc, "labs"), lab, entry)
+		if (lab_imports(&r->w, lab, r->folder + strlen(r->w.root) + 1))
+			printf("Note: %s imports this code, so it will not run until you rewrite it or undo this.\n", lab);
+}
+
 /* A command that somebody has changed may start something else than the starter. */
 static void print_done(const struct reset *r)
 {
@@ -184,6 +193,8 @@ static void print_done(const struct reset *r)
 	printf("%s%s%s Restored %s for %s: %s/%s\n", s.green, s.pass, s.off, r->from ? r->from : "the starter", lab,
 		path_from_here(r->folder), file ? file : "");
 	print_kept(r);
+	if (!r->from)
+		warn_of_importers(r);
 	if (!r->from && !json_equal(usual, json_get(json_get(r->w.doc, "labs"), lab)))
 		printf("Note: dlab.json has a custom command for %s. Edit it to run the starter.\n", lab);
 	if (r->from)

@@ -7,6 +7,7 @@
 #include "base/arena_text.h"
 #include "base/encoding.h"
 #include "base/files.h"
+#include "base/imports.h"
 #include "base/language_table.h"
 #include "base/workspace.h"
 #include "judge/lab/registry.h"
@@ -152,8 +153,12 @@ static bool belongs_to_other_lab(struct intake *in, const char *path)
 struct file_list locate_lab_files(struct intake *in)
 {
 	struct file_list all = file_list_tree(&in->arena, in->tree), own = { 0 };
+	const char *package = java_submission_folder(in);
+	const char *folder = intake_path(in, file_is_folder(intake_path(in, package)) ? package : in->lab);
+	const struct file_list imports = imported_folders(&in->arena, in->tree, folder + strlen(in->tree) + 1);
 	for (size_t i = 0; i < all.n; i++)
-		if (path_is_own_source(all.path[i]) && !belongs_to_other_lab(in, all.path[i]))
+		if (path_is_own_source(all.path[i]) &&
+			(!belongs_to_other_lab(in, all.path[i]) || imports_include(imports, all.path[i])))
 			file_list_add(&in->arena, &own, all.path[i]);
 	return own.n ? own : all;
 }

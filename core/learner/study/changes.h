@@ -31,6 +31,8 @@ char *lab_code_folder(const struct workspace *, const char *lab);
 char *lab_main_file(const struct workspace *, const struct lab *);
 /* The lab whose folder holds the file. NULL for a shared file, such as the SDK. */
 const struct lab *lab_of_file(const struct workspace *, const char *path);
+/* Whether the lab's code imports that file or folder from outside its own folder (imports.h). */
+bool lab_imports(const struct workspace *, const char *lab, const char *path);
 bool lab_awaits_first_go_build(const struct workspace *, const struct lab *);
 
 /* --- stale_build.c: makes a build follow the contents of the sources, whatever their timestamps are.

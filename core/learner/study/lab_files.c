@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/files.h"
+#include "base/imports.h"
 #include "learner/catalogue/catalogue.h"
 #include "learner/workspace/language.h"
 #include "runner/reruns/rebuild.h"
@@ -51,6 +52,16 @@ char *lab_main_file(const struct workspace *w, const struct lab *lab)
 	free(relative);
 	free(folder);
 	return path;
+}
+
+bool lab_imports(const struct workspace *w, const char *lab, const char *path)
+{
+	struct arena a = { 0 };
+	char *folder = lab_code_folder(w, lab);
+	bool imports = imports_include(imported_folders(&a, w->root, folder), path);
+	free(folder);
+	arena_done(&a);
+	return imports;
 }
 
 bool lab_awaits_first_go_build(const struct workspace *w, const struct lab *lab)

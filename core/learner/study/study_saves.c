@@ -46,8 +46,8 @@ static bool is_save(struct study *s, const char *path, bool busy)
 	return true;
 }
 
-/* A save in another unfinished lab moves there, unless the current lab changes with it, as in a checkout. A finished
- * lab's files count as the current lab's, which may import them. */
+/* A save in another unfinished lab moves there, unless the current lab changes with it, as in a checkout. Files that
+ * the current lab imports count as its own. So do those of a finished lab, which it may use in some other way. */
 bool study_take_saves(struct study *s, bool busy, bool everywhere)
 {
 	if (!s->lab)
@@ -58,6 +58,8 @@ bool study_take_saves(struct study *s, bool busy, bool everywhere)
 	json_t *written = written_files(s, busy, everywhere), *value;
 	json_object_foreach(written, path, value) {
 		const struct lab *lab = strcmp(path, s->file) == 0 ? s->lab : lab_of_file(&s->w, path);
+		if (lab && lab != s->lab && lab_imports(&s->w, s->lab->id, path))
+			lab = s->lab;
 		if (lab && lab != s->lab && (s->one_lab || course_omits(lab)))
 			continue;
 		any = true;
