@@ -35,8 +35,8 @@ RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_l
                    "builds.sh", "lesson_walk.sh", "test_demo_pace.py", "test_file_systems.py", "test_mit.py",
                    "test_suggested_commands.py", "test_finished_labs.py", "test_bench_target.py",
                    "test_lesson_screen.py")
-SLOW_ELSEWHERE = ("sdk/test_editors.py", "sdk/test_fast_starts.py", "sdk/test_slips.py", "page/test_site.py",
-                  "page/test_activities.py")
+SLOW_ELSEWHERE = ("sdk/test_editors.py", "sdk/test_fast_starts.py", "sdk/test_imports.py", "sdk/test_slips.py",
+                  "sdk/test_java_main.py", "page/test_site.py", "page/test_activities.py")
 SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
 # Where all labs share a mechanism, these stand for the others.
@@ -168,6 +168,7 @@ def commit():
         yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",))
     yield script("sdk/run.py", "--more")
     yield script("sdk/languages.py")
+    yield script("sdk/short_route.py")
     yield script("arm64/first_steps.py")
     yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
                  "Python.test_a_launcher", "OtherRuns.test_a_forwarded_request_keeps_its_src",
@@ -236,6 +237,7 @@ def release():
     yield long_form("cli/test_bench_target.py")
     yield long_form("cli/test_current_build.py")
     yield long_form("lessons/speed.py")
+    yield long_form("sdk/short_route.py")
     yield script("compat/run.py", minutes=60)
     yield from (script(f"lessons/{name}") for name in ("breaks.py", "snippets.py"))
     yield script("lessons/figures.py", "--check")

@@ -2,10 +2,12 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -155,9 +157,25 @@ bool call_stepper_is_harmless(const struct call_stepper *s)
 	struct __ptrace_syscall_info call = {};
 	if (s->stopped && ptrace(PTRACE_GET_SYSCALL_INFO, s->stopped, sizeof call, &call) < 0)
 		return false;
-	uint64_t number = call.entry.nr, fd = call.entry.args[0];
-	return call.op != PTRACE_SYSCALL_INFO_ENTRY || number == SYS_futex || number == SYS_close ||
-		number == SYS_epoll_pwait || (number == SYS_write && (fd == STDOUT_FILENO || fd == STDERR_FILENO));
+	if (call.op != PTRACE_SYSCALL_INFO_ENTRY)
+		return true;
+	switch (call.entry.nr) {
+	case SYS_write:
+		return call.entry.args[0] == STDOUT_FILENO || call.entry.args[0] == STDERR_FILENO;
+	case SYS_read:
+		return call.entry.args[0] != STDIN_FILENO;
+	case SYS_openat:
+		return !(call.entry.args[2] & (O_ACCMODE | O_CREAT | O_TRUNC));
+	case SYS_mmap:
+		return call.entry.args[3] & MAP_ANONYMOUS;
+	/* A runtime's collector, compiler and class loader make most of these, at any time. */
+	case SYS_munmap: case SYS_brk: case SYS_sched_yield: case SYS_clock_gettime:
+	case SYS_gettid: case SYS_pread64: case SYS_newfstatat: case SYS_fstat: case SYS_statx: case SYS_lseek:
+	case SYS_restart_syscall: case SYS_futex: case SYS_epoll_pwait: case SYS_close:
+		return true;
+	default:
+		return false;
+	}
 }
 
 /* The youngest thread goes first, because a process is reported only after its other threads have been reaped. */

@@ -12,10 +12,11 @@
 
 enum { LAST_PRECOMPILED_MINOR = 19 };
 
-/* Leaves out the large packages that a node without a network has no use for. */
+/* Leaves out the large packages that a node without a network has no use for. Some others need a C compiler, which
+ * Go may lack, so the cache is good enough if it has what the SDK imports. */
 #define FILL_SCRIPT "export GOCACHE=\"$PWD\" && cd /tmp && go build $(go list std | grep -Ev " \
 	"'internal|^vendor/|^net/(http|rpc|smtp|mail)|^expvar|^crypto/(tls|x509|hpke)|^(archive|database|debug|go|html|" \
-	"image|mime|testing)(/|$)|^(plugin|log/syslog|runtime/(race|coverage)|time/tzdata)$')"
+	"image|mime|testing)(/|$)|^(plugin|log/syslog|runtime/(race|coverage)|time/tzdata)$'); go build encoding/json"
 
 static bool uses_go(const char *home, char *const *argv)
 {

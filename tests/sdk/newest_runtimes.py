@@ -32,7 +32,7 @@ RUNTIMES = {
     "c": Runtime("gcc", "cc --version", LAB, True),
     "go": Runtime("go-nocgo", "go version", LAB, False, ("cli/test_go_module.py",)),
     "javascript": Runtime("nodejs", "node --version", LAB, True, ("sdk/test_javascript.py Host Idioms",)),
-    "java": Runtime("openjdk", "java --version", "src/main/java/exactly_once", True),
+    "java": Runtime("openjdk", "java --version", "src/main/java/exactly_once", True, ("sdk/test_java_main.py",)),
     "rust": Runtime("rust", "rustc --version", f"{LAB}/src", False),
 }
 
