@@ -71,12 +71,14 @@ static void add_places_in(struct place_search *s, const char *text)
 	}
 }
 
-/* The facts, then the events that break the rule, then all the rest. */
+/* A diagnosis that names a line, the facts, then the events that break the rule, then all the rest. */
 static void print_by_importance(struct buf *b, const json_t *verdict)
 {
 	const struct style plain = { "", "", "", "", "", "", "", "", "", "", "", "", "", "", .width = UNWRAPPED_COLUMNS };
 	const struct verdict_layout layout = verdict_layout_pane(&plain);
 	const json_t *explanation = json_get(verdict, "explanation"), *story = json_get(explanation, "story");
+	buf_printf(b, "%s\n%s\n", json_get_string(json_get(explanation, "slip"), "text", ""),
+		json_get_string(json_array_get(json_get(explanation, "advice"), 0), "text", ""));
 	verdict_print_facts(b, &layout, verdict);
 	for (size_t i = 0; i < json_array_size(story); i++) {
 		const json_t *line = json_array_get(story, i);

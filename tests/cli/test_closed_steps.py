@@ -53,8 +53,8 @@ class ClosedSteps(LearnerTest):
             for keys in ("", ":next-page\n", ":next-step\n" * counts[index])[0 if SOAK else 2:]:
                 screen = self.screen(name, "]" * index + keys + "f" * (not keys), "140x1000" if SOAK else "140x40")
                 self.assertEqual([line for line in lines if line in letters(screen)], [], part)
-                titles = re.findall(r"^ . \S \d+\. (.*?) *│", screen, re.M)
-                self.assertEqual(titles, ["(closed)"] * (counts[index] or len(titles)), part)
+                titles = re.findall(r"^ . \S (?:1-)?(\d+)\. (.*?) *│", screen, re.M)
+                self.assertEqual(titles, [(str(counts[index]), "(closed)")] if counts[index] else titles[:1], part)
         self.screen(name, "]".join("w" * count for count in counts), "80x24")  # one key for each step
         shown = self.whole_lesson(name)
         self.assertEqual([line for line in own_lines("".join(steps.get(part, "") for part in parts), lesson)

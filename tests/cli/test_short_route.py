@@ -8,6 +8,7 @@ import time
 from harness import DLAB, ROOT, main
 from learner_fixtures import ENV, WorkspaceTest
 from tmux_terminal import Terminal
+from waiting import eventually
 
 ROUTE = ["echo", "raft", "raft-kv"]
 DAY_S = 86400
@@ -40,6 +41,14 @@ class Learner(WorkspaceTest):
 
 
 class ShortRoute(Learner):
+    def test_it_does_not_stop_at_the_parts_of_echo_that_need_no_code(self):
+        self.dlab("next --route short")
+        shutil.copy(ROOT / "solutions/echo/python/echo.py", self.work / "echo")
+        terminal = self.start()
+        terminal.wait("echo, part")
+        terminal.press("t")
+        eventually(lambda: self.current_lab() == "raft", "all parts to run")
+
     def planned(self, options=""):
         return list(dict.fromkeys(re.findall(r"\] \*\*([\w-]+)\*\*, ", self.dlab(f"plan {options}"))))
 

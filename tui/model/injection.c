@@ -80,7 +80,7 @@ static void warn_of_unknown_message(struct dash *d, const char *line)
 	struct run_state state = inject_state(d);
 	struct err why;
 	if (fault_awaits_unknown_type(&state, slice_of(line), &why))
-		dash_say(d, true, "%s is waiting: %s", line, why.text);
+		dash_say(d, false, "%s is waiting: %s", line, why.text);
 }
 
 static bool awaits_message(struct dash *d, const char *line)

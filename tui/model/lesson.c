@@ -262,6 +262,8 @@ bool lesson_tick(struct dash *d)
 	if (!l)
 		return false;
 	const struct study *s = &l->study;
+	if (l->page == PAGE_DETAILS && lesson_is_shown(d))
+		study_find_faults(&l->study);
 	pid_t process = s->process.pid;
 	bool diagnosed = s->diagnosed, changed = study_tick(&l->study);
 	if (process && process != s->process.pid) /* new results are recorded */

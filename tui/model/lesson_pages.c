@@ -269,6 +269,9 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 
 void lesson_print_details(struct buf *b, const struct dash *d, const struct style *s)
 {
+	const struct study *study = &d->lesson->study;
+	if (study->state == STUDY_FAILED && study->process.pid)
+		study_print_line(b, s, s->dim, "Looking for the faults that this failure needs...");
 	print_outcome(b, d->lesson, s, DETAIL_FULL);
 	buf_char(b, '\n');
 	study_print_progress(b, &d->lesson->study, s);

@@ -109,20 +109,26 @@ static int draw_step_sign(const struct lesson *l, struct grid *g, int x, int y, 
 	return x + 1;
 }
 
-/* Returns the next row. */
+/* Consecutive closed steps share a row. Returns the next row. */
 static int draw_steps(const struct lesson *l, struct grid *g, struct rect r, int y)
 {
 	for (int i = 0; i < l->steps.n; i++, y++) {
 		struct slice title = l->steps.step[i].title.n ? l->steps.step[i].title : slice_of("Build it");
 		title = lesson_step_is_open(l, i) ? title : slice_of("(closed)");
 		struct buf name = BUF_EMPTY;
+		int first = i;
+		while (!lesson_step_is_open(l, first) && i + 1 < l->steps.n && !lesson_step_is_open(l, i + 1))
+			i++;
+		if (first < i)
+			buf_printf(&name, "%d-", first + 1);
 		buf_printf(&name, "%d. ", i + 1);
 		for (size_t k = 0; k < title.n; k++)
 			buf_add(&name, title.s + k, title.s[k] != '`');
 		int x = draw_step_sign(l, g, r.x + 2, y, i) + 1;
-		if (i == l->step && l->due >= 0)
+		bool is_current = first <= l->step && l->step <= i && l->due >= 0;
+		if (is_current)
 			grid_put(g, r.x, y, LOOK_BOLD, grid_glyph(g, GLYPH_CURSOR));
-		overflow_text(g, x, y, r.x + r.w - x, i == l->step && l->due >= 0 ? LOOK_BOLD : LOOK_PLAIN, buf_cstr(&name));
+		overflow_text(g, x, y, r.x + r.w - x, is_current ? LOOK_BOLD : LOOK_PLAIN, buf_cstr(&name));
 		buf_done(&name);
 	}
 	return y;

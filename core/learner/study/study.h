@@ -70,6 +70,7 @@ struct study {
 	size_t done, runs;          /* of its seeds */
 	enum test_mode mode;
 	bool one_seed;              /* the process repeats one run of the active test */
+	uint64_t unsearched_seed;   /* of a failure on sim whose faults study_find_faults has not sought; or 0 */
 	bool diagnosed;             /* the verdict has its source lines */
 	char *failed_run;           /* owned; its run file; or NULL */
 	char *passed_run;           /* owned; of one of the part's tests, for a picture; or NULL */
@@ -118,6 +119,9 @@ void study_run_full(struct study *);
 /* Goes to `next`, and runs it. Tests that have just passed do not run again. */
 void study_run_next(struct study *);
 void study_stop(struct study *);
+/* Repeats the failed run, and adds the faults that it needs to the verdict. That takes many reruns, so call it only
+ * while the whole verdict is shown. It does nothing if it has done so already, or a process is still running. */
+void study_find_faults(struct study *);
 /* While the learner reads: fills Go's build cache (prebuild.h). A round ends that build before it begins. */
 void study_prebuild(struct study *);
 /* Call it when study_wait_ms has passed. True if there is something new to show. */

@@ -15,7 +15,7 @@ enum {
 	POLL_MS = 100,
 	IDLE_POLL_MS = 200,
 	STEP_TESTS_MAX = 64, /* what `dlab test` accepts; a round with more takes several processes */
-	FIXED_WORDS = 3,
+	FIXED_WORDS = 4,
 };
 
 static void clear_round(struct study *s)
@@ -30,6 +30,7 @@ static void clear_round(struct study *s)
 	s->active = NULL;
 	s->output.n = s->step_output = 0;
 	s->saved_here = s->after_save = s->diagnosed = false;
+	s->unsearched_seed = 0;
 	s->state = STUDY_IDLE;
 	s->round++;
 }
@@ -91,7 +92,8 @@ static void start_process(struct study *s, const char *const *words)
 /* One process runs all the remaining steps, because each new one needs a second or two to warm up its fast starts. */
 static bool start_tests(struct study *s)
 {
-	const char *words[FIXED_WORDS + 2 * STEP_TESTS_MAX + 2] = { s->lab->id, "--brief", "--first-failure" };
+	const char *words[FIXED_WORDS + 2 * STEP_TESTS_MAX + 2] = { s->lab->id, "--brief", "--first-failure",
+		"--no-shrink" };
 	size_t n = FIXED_WORDS;
 	for (enum study_step step = s->step; step < STEP_END; step++)
 		for (size_t i = 0; i < s->tests_n && n + 3 < ARRAY_LEN(words); i++)
@@ -122,7 +124,7 @@ static void repeat(struct study *s, struct study_test *t, struct violation v)
 	s->active = t;
 	s->one_seed = v.seed != 1 || t->test->storms > 1 || (*v.fabric && strcmp(v.fabric, "sim") != 0) ||
 		s->lab->kind == LAB_SOCKETS;
-	start_process(s, (const char *[]){ s->lab->id, "--brief", "--first-failure", "-t", t->test->id,
+	start_process(s, (const char *[]){ s->lab->id, "--brief", "--first-failure", "--no-shrink", "-t", t->test->id,
 		s->one_seed ? "--seed" : NULL, seed, *v.fabric ? "--fabric" : NULL, v.fabric, NULL });
 	free(seed);
 }
@@ -153,6 +155,13 @@ static void record_completion(struct study *s, struct study_test *t)
 	t->unrecorded = false;
 }
 
+/* The SDK already does what the later parts of echo teach, so the short route stops there only if one fails. */
+static bool passes_through(const struct study *s)
+{
+	return s->mode == TEST_QUICK && !s->chosen && s->next.lab == s->lab && s->next.part != s->parts[s->part] &&
+		strcmp(s->lab->id, "echo") == 0 && choice_read(&s->w).short_route;
+}
+
 static void continue_round(struct study *s)
 {
 	s->active = NULL;
@@ -168,8 +177,11 @@ static void continue_round(struct study *s)
 			record_completion(s, t);
 	study_refresh(s);
 	s->step = STEP_STORMS; /* a course may now lead to another lab, so that the earlier storms are due */
-	if (!start_tests(s))
-		end_round(s, STUDY_PASSED, EXIT_PASSED);
+	if (start_tests(s))
+		return;
+	end_round(s, STUDY_PASSED, EXIT_PASSED);
+	if (passes_through(s))
+		study_run_next(s);
 }
 
 static void begin_round(struct study *s, bool full)
@@ -219,7 +231,22 @@ static void read_verdict(struct study *s)
 	char *folder = xasprintf("%.*s", slash ? (int)(slash - s->file) : 0, s->file);
 	json_object_set_new(s->verdict, "places", verdict_places(s->verdict, "", s->w.root, folder));
 	free(folder);
+	if (s->state == STUDY_RUNNING && slice_is(store_meta_get(run, STORE_FABRIC), "sim"))
+		s->unsearched_seed = strtoull(store_meta_get(run, STORE_SEED).s, NULL, 10);
 	store_close(run);
+}
+
+void study_find_faults(struct study *s)
+{
+	if (s->state != STUDY_FAILED || s->process.pid || !s->unsearched_seed)
+		return;
+	char *seed = xasprintf("%llu", (unsigned long long)s->unsearched_seed);
+	s->unsearched_seed = 0;
+	s->diagnosed = false;
+	s->one_seed = true;
+	start_process(s, (const char *[]){ s->lab->id, "--brief", "--verbose", "--fabric=sim", "-t", s->active->test->id,
+		"--seed", seed, NULL });
+	free(seed);
 }
 
 /* The part's first test with a cluster gives the simplest picture. */
@@ -251,7 +278,7 @@ static void take_event(struct study *s, struct study_test *t, const struct test_
 		free(s->failed_run);
 		s->failed_run = *event->file ? xstrdup(event->file) : NULL;
 		read_verdict(s);
-		end_round(s, STUDY_FAILED, EXIT_FAILED); /* the process goes on, to find its source lines and faults */
+		end_round(s, STUDY_FAILED, EXIT_FAILED); /* the process goes on, to find its source lines */
 	} else if (event->kind == TEST_EVENT_COMPLETES || event->kind == TEST_EVENT_COMPLETES_WITH_SKIPS) {
 		t->unrecorded = true;
 		t->has_skips = event->kind == TEST_EVENT_COMPLETES_WITH_SKIPS;
@@ -271,7 +298,7 @@ static void take_results(struct study *s)
 		for (size_t i = 0; i < s->tests_n; i++)
 			if (strcmp(s->tests[i].test->id, event.test) == 0)
 				take_event(s, &s->tests[i], &event);
-	if (s->state == STUDY_FAILED && !s->process.pid) { /* the run file now has those faults */
+	if (s->state == STUDY_FAILED && !s->process.pid) { /* the run file now has all that the reruns found */
 		s->diagnosed = true;
 		read_verdict(s);
 	}
