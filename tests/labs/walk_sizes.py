@@ -40,7 +40,7 @@ def renewed(lab_id, guide):
     if not words:
         return guide
     if lab_id in walk_files.COPIED_FROM:
-        words[next(iter(words))] += f" They are added to a copy of your `{walk_files.COPIED_FROM[lab_id]}` node."
+        words[next(iter(words))] += f" They are added to your code from `{walk_files.COPIED_FROM[lab_id]}`."
     return OPENING.sub(lambda part: f"{part[1]}**Size.** {words[part[2]]}\n\n", guide)
 
 
