@@ -94,17 +94,24 @@ def stage(paths: list[Path], name: str, scratch: Path) -> tuple[Path, list[Path]
     return work, programs
 
 
+def new_workspace(folder: Path) -> Path:
+    """One in TypeScript, for the types of the labs' messages."""
+    dlab = ROOT / os.environ.get("BUILD", "build") / "dlab"
+    subprocess.run([dlab, "new", folder, "--lang", "typescript"], check=True, stdout=subprocess.DEVNULL)
+    return folder
+
+
 def javascript_check(work: Path, programs: list[Path]) -> Check:
     (work / "node.d.ts").write_text(NODE_TYPES)
+    shutil.copy(new_workspace(work.with_name("contracts")) / "dlab_contracts.d.ts", work)
     return Check("tsc", ["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
                          "--target", "es2022", "--lib", "es2022", "--module", "es2022", "--typeRoots", "none",
-                         "node.d.ts", *map(str, [*work.glob("*.js"), *programs])], work)
+                         "node.d.ts", "dlab_contracts.d.ts", *map(str, [*work.glob("*.js"), *programs])], work)
 
 
 def typescript_check(paths: list[Path], scratch: Path) -> Check:
-    """In a workspace, which has the labs' types. The solutions replace the starters, so that they find each other."""
-    work, build = scratch / "typescript", ROOT / os.environ.get("BUILD", "build")
-    subprocess.run([build / "dlab", "new", work, "--lang", "typescript"], check=True, stdout=subprocess.DEVNULL)
+    """The solutions replace the starters, so that they find each other."""
+    work = new_workspace(scratch / "typescript")
     for folder in Path().glob("solutions/*/typescript"):
         shutil.copytree(folder, work / folder.parent.name, dirs_exist_ok=True)
     for path in (path for path in paths if path.parts[0] != "solutions"):

@@ -53,7 +53,8 @@ const real = { setTimeout, clearTimeout, setImmediate }; // Node.js's own
 /**
  * What the SDK can send in place of a T.
  * @template T
- * @typedef {T extends number ? T | bigint
+ * @typedef {unknown extends T ? T
+ *   : T extends number ? T | bigint
  *   : T extends (infer Item)[] ? readonly Sendable<Item>[] | ReadonlySet<Sendable<Item>>
  *   : T extends object ? { [K in keyof T]: Sendable<T[K]> }
  *     | (string extends keyof T ? ReadonlyMap<unknown, Sendable<T[keyof T]>> : never)
@@ -145,8 +146,9 @@ class Node {
    */
   reply(msg, body) {
     if (!isObject(msg?.body)) throw new TypeError("reply needs the whole request first, with its src and body");
-    if (body && body.type === undefined) checkMessage(msg.src, body);
-    this.send(msg.src, hasType(msg.body.msg_id, "int") ? { ...body, in_reply_to: msg.body.msg_id } : body);
+    const reply = /** @type {Body} */ (body);
+    if (reply && reply.type === undefined) checkMessage(msg.src, reply);
+    this.send(msg.src, hasType(msg.body.msg_id, "int") ? { ...reply, in_reply_to: msg.body.msg_id } : reply);
   }
 
   /**
