@@ -29,7 +29,9 @@
 #include "judge/play/diagnosis/slips.h"
 #include "judge/play/diagnosis/suspects.h"
 #include "judge/play/faults/stored_data.h"
+#include "judge/play/faults/storm.h"
 #include "judge/play/faults/swarm.h"
+#include "judge/play/live/branched_storm.h"
 #include "judge/play/live/full_trace.h"
 #include "judge/play/live/monitor.h"
 #include "judge/play/live/test_fork.h"
@@ -207,12 +209,12 @@ static void notify(struct play *p, const struct event *e)
 	publish(p, e);
 	if (p->monitor) {
 		monitor_see(p, e);
-		if (!p->fork || test_fork_in_session(p))
+		if (p->fork ? test_fork_in_session(p) : !storm_is_branched(p))
 			return;
 	}
 	if (p->happened)
 		p->happened(p, e);
-	if (!p->lab->watch || p->phase != PLAY_PLAYING)
+	if (!p->lab->watch || p->phase != PLAY_PLAYING || p->test_is_abandoned)
 		return;
 	if (!p->lab->watches_startup)
 		p->watched = e->seq - 1;
@@ -1010,6 +1012,24 @@ static void set_deadline(struct play *p, struct client *c, int64_t deadline_ns)
 		play_agenda_add(p, deadline_ns, look_at_deadline, c);
 	c->watched = true;
 	c->deadline_ns = deadline_ns;
+}
+
+void play_abandon_test(struct play *p)
+{
+	p->test_is_abandoned = true;
+	p->phase = PLAY_PLAYING;
+	p->agenda_n = 0;
+	p->happened = NULL;
+	p->workloads = NULL;
+	p->day = NULL;
+	p->is_probing = p->nemesis_acts = false;
+	storm_end(p);
+	for (struct client *c = p->client; c < p->client + CLIENTS_MAX; c++) {
+		c->ended = NULL;
+		c->watched = c->reserved = false;
+		if (c->op)
+			set_deadline(p, c, c->deadline_ns);
+	}
 }
 
 /* {"type":"echo",...} becomes {"type":"echo",...,"msg_id":7}. */

@@ -110,6 +110,7 @@ struct play {
 	bool nemesis_acts;       /* the faults of now are the nemesis's */
 	bool holds_messages;     /* FAULT_HOLD was injected since the last play_release_held */
 	bool clocks_are_calm;    /* the random clock faults have ended (machine_faults.c) */
+	bool test_is_abandoned;  /* play_abandon_test */
 	bool unjudged;           /* no verdict: a play that a person drives */
 	finding_handler *on_finding;  /* or NULL */
 	struct monitor *monitor;      /* in the run's arena; NULL: no live checks (monitor.h) */
@@ -169,6 +170,8 @@ uint64_t play_record(struct play *, struct event *);
 _Noreturn void play_end(struct play *);
 /* Fills in the result and the failure as play_fail does, but returns. */
 void play_record_failure(struct play *, const struct finding *);
+/* None of the test's code runs from now on. Its faults stay as they are, and its pending requests can still end. */
+void play_abandon_test(struct play *);
 /* Takes a place on the agenda at an absolute time. */
 void play_agenda_add(struct play *, int64_t t_ns, void (*fn)(struct play *, void *), void *arg);
 /* Gives a number to something of a stream that can be left out; true when this run leaves it out. */

@@ -29,6 +29,7 @@
 #include "judge/play/faults/explored_run.h"
 #include "judge/play/faults/machine_faults.h"
 #include "judge/play/faults/swarm.h"
+#include "judge/play/live/branched_storm.h"
 #include "judge/play/live/initial_state.h"
 #include "judge/play/live/monitor.h"
 #include "judge/play/live/test_fork.h"
@@ -315,7 +316,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	arena_init(&p->arena);
 	if (spec->schedule)
 		explored_run_configure(p);
-	else
+	else if (!branched_storm_draw(p))
 		swarm_draw(p);
 	const struct scenario *saved = saved_run_of_test(p->test);
 	uint64_t seed = play_seed(p);
@@ -493,6 +494,14 @@ static void play_and_check(struct play *p)
 	faults_had_effect(p);
 }
 
+static void play_test_or_branch(struct play *p)
+{
+	if (storm_is_branched(p))
+		branched_storm_play(p, play_and_check);
+	else
+		play_and_check(p);
+}
+
 /* Everything that may jump out. Nothing here is kept in a local variable across a jump. */
 static void play_all(struct play *p)
 {
@@ -509,8 +518,8 @@ static void play_all(struct play *p)
 	status_line_activity("%s", p->test->title ? p->test->title : "");
 	p->phase = PLAY_PLAYING;
 	if (p->spec->take_over)
-		test_fork_play(p, play_and_check);
-	play_and_check(p);
+		test_fork_play(p, play_test_or_branch);
+	play_test_or_branch(p);
 	p->phase = PLAY_OVER;
 }
 

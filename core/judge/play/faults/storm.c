@@ -317,8 +317,8 @@ static void start_server_faults(struct play *p, struct storm *s, int64_t ms, lan
 /* Under all faults at once, a cluster completes few requests, and hides the bugs that need progress before a fault. */
 static bool draws_calm(const struct play *p)
 {
-	return p->lab->kind == LAB_LINES && p->lanes.nodes > 1 && play_order_is_exact(p) &&
-		(p->storm->faults & SWARM_PARTITION) && swarm_one_in(p, "calm", 3);
+	return p->swarm && p->lab->kind == LAB_LINES && p->lanes.nodes > 1 && play_order_is_exact(p) &&
+		(p->storm->faults & SWARM_PARTITION) && swarm_pick(p, "calm", 3) == 0;
 }
 
 void storm_begin(struct play *p, enum storm_kind kind, int64_t ms, int (*role)(struct play *))

@@ -136,7 +136,7 @@ static void draw_workload(const struct play *p, struct day *day, struct rng *rng
 static int64_t draw_outage_ms(const struct play *p, struct rng *rng)
 {
 	int64_t most = p->test->swarm.longest_ms ? p->test->swarm.longest_ms : OUTAGE_MOST_MS;
-	if ((!play_time_is_exact(p) || is_small(p)) && most > OUTAGE_SHORT_MS)
+	if ((!play_time_is_exact(p) || is_small(p) || p->swarm->origin) && most > OUTAGE_SHORT_MS)
 		most = OUTAGE_SHORT_MS;
 	int64_t ms = (int64_t)log_scale(spread_unit(p, rng, "outage", 7), OUTAGE_LEAST_MS, (double)most);
 	return 3 * ms > most ? most : ms; /* which outlasts more limits on retries, at little cost */
@@ -163,6 +163,20 @@ void swarm_draw(struct play *p)
 	}
 }
 
+void swarm_draw_branch(struct play *p, const struct test *origin, uint64_t turn)
+{
+	struct swarm *s = p->swarm = arena_zero(&p->arena, sizeof *s);
+	struct rng rng;
+	rng_seed(&rng, rng_derive(p->spec->seed, STREAM_SWARM));
+	*s = (struct swarm){ .test = swarm_row_of(p->test, origin), .origin = origin, .turn = turn, .pace = 1 };
+	s->test.storms = 0; /* so that the lab plays it as usual */
+	s->test.swarm = p->test->swarm;
+	s->test.needs = origin->needs;
+	p->test = &s->test;
+	s->faults = draw_faults(p, SWARM_ALL & ~s->test.swarm.without);
+	s->outage_ms = draw_outage_ms(p, &rng);
+}
+
 int64_t swarm_extra_limit_ms(const struct play *p)
 {
 	return p->swarm ? (1 + 2 * BACKOFF_FACTOR) * p->swarm->outage_ms : 0;
@@ -179,10 +193,10 @@ void swarm_note(struct play *p)
 
 /* --- what a lab's generator asks --- */
 
-/* An explored workload makes the usual choices. */
+/* An explored workload and a directed test make the usual choices. */
 static bool draws_choices(const struct play *p)
 {
-	return p->swarm && !p->swarm->schedule;
+	return p->swarm && !p->swarm->schedule && !p->swarm->origin;
 }
 
 /* Each name has its own stream, so an answer does not depend on the order of the questions. */

@@ -34,6 +34,8 @@ struct swarm {
 	double pace;       /* multiplies the usual duration of a short fault */
 	int64_t outage_ms; /* the duration of the one long fault (storm_clock.h) */
 	struct schedule_run *schedule; /* in the run's arena; nothing was drawn (explored_run.h); or NULL */
+	const struct test *origin;     /* the directed test from which the storm branches (branched_storm.h); or NULL */
+	struct branch *branch;         /* its state, in the run's arena */
 };
 
 /* A number below n. The seeds of one row take all numbers in turn, so that a few seeds leave none out. Choices with
@@ -45,6 +47,8 @@ bool test_is_swarm(const struct test *);
 struct test swarm_row_of(const struct test *main, const struct test *row);
 /* Sets p->swarm and p->test. Needs only the run's spec and arena. */
 void swarm_draw(struct play *);
+/* The same for a storm that begins as a directed test. `turn` counts the lower seeds of that kind. */
+void swarm_draw_branch(struct play *, const struct test *origin, uint64_t turn);
 /* What to add to the test's time limit for the outage and the recovery from it. */
 int64_t swarm_extra_limit_ms(const struct play *);
 /* Records the configuration in the trace. */

@@ -198,7 +198,6 @@ const char *assumptions_broken(const struct assumptions *a, struct play *p, cons
 
 [[noreturn]] void assumptions_refuse_verdict(struct play *p, const struct finding *f, const char *assumption)
 {
-	p->on_finding = NULL;
 	play_undecided(p, RULE_OUTSIDE_MODEL, play_text(p, "the rule \"%s\" is broken, but a correct node could break it "
 		"too, because %s", f->rule, assumption));
 }

@@ -163,7 +163,8 @@ static void leave(struct play *p)
 	leave(p);
 	if (assumption)
 		assumptions_refuse_verdict(p, &f, assumption);
-	p->on_finding = NULL;
+	if (p->on_finding == monitor_excuse_finding) /* the check's own assumptions have been examined */
+		p->on_finding = NULL;
 	(play_fail)(p, &f);
 }
 
@@ -395,6 +396,18 @@ void monitor_begin(struct play *p, const struct lab *lab, enum monitor_mode mode
 		check_run_take_outcome(p, c, check_run_try(p, c, begin_check));
 	}
 	publish(p);
+}
+
+void monitor_fail_test(struct play *p)
+{
+	if (!p->monitor)
+		monitor_begin(p, p->lab, MONITOR_FAILS);
+	p->monitor->mode = MONITOR_FAILS;
+}
+
+const struct scenario_limits *monitor_limits(const struct play *p)
+{
+	return &p->monitor->assumptions.limits;
 }
 
 void monitor_allow_old_data(struct play *p)

@@ -15,6 +15,10 @@ enum monitor_mode {
 
 /* Once the nodes are ready. The lab may be NULL. */
 void monitor_begin(struct play *, const struct lab *, enum monitor_mode);
+/* Lets the lab's live checks fail a test, beside its own checks. In a fork, the monitor has begun already. */
+void monitor_fail_test(struct play *);
+/* The fault model of a lab that has live checks. */
+const struct scenario_limits *monitor_limits(const struct play *);
 /* Directly after monitor_begin, if a node has started with state that an earlier run saved. */
 void monitor_allow_old_data(struct play *);
 /* Judges the history so far, and then stops every check. `why` is a clause: "the trace is full". */

@@ -137,6 +137,11 @@ void test_fork_change(struct play *p)
 	monitor_take_over(p);
 }
 
+bool test_fork_is_changed(const struct play *p)
+{
+	return p->fork && p->fork->is_changed;
+}
+
 bool test_fork_in_session(const struct play *p)
 {
 	return p->fork->in_session;

@@ -15,6 +15,8 @@
 bool test_fork_pump_one(struct play *, int64_t until_ns);
 /* Call it before the user's first request or fault; later calls do nothing. */
 void test_fork_change(struct play *);
+/* False outside a fork. */
+bool test_fork_is_changed(const struct play *);
 /* The session is running. The test does not see the events that it records. */
 bool test_fork_in_session(const struct play *);
 /* At the end of the run: puts the user's requests into the run's history. */
