@@ -19,7 +19,8 @@ COMPUTES, WAITS, DOCKER, ALONE = "computes", "waits", "docker", "alone"
 QUICK_SCRIPTS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "steps.sh", "test_grade_scenarios.py",
                  "test_live_paths.py", "test_tiers.py")
 # Those that take more than about seven seconds of CPU time, apart from the main guards of grades and stored work.
-SLOW_SCRIPTS = ("demo.sh", "polling.sh", "test_actions.py", "test_bench.py", "test_by_hand.py", "test_byzantine.py",
+SLOW_SCRIPTS = ("demo.sh", "polling.sh", "test_actions.py", "test_bench.py", "test_branched_storms.py",
+                "test_by_hand.py", "test_byzantine.py",
                 "test_case_studies.py", "test_closed_steps.py", "test_code_findings.py", "test_current_build.py",
                 "test_decisive_steps.py", "test_demo_nodes.py", "test_diagnosis.py", "test_edit_live.py",
                 "test_evidence.py", "test_explanations.py", "test_export_check.py", "test_fork_snapshots.py",

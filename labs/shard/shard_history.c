@@ -84,7 +84,7 @@ static int first_to_reply(struct play *p, const struct op *get, int otherwise)
 	return otherwise;
 }
 
-/* Replies are left out: they relay a value, but do not hand it over. */
+/* Replies are left out: they relay a value, but do not hand it over. So is a message from before the key's last move. */
 static struct trail follow_key(struct play *p, const struct op *put, const struct op *get)
 {
 	const struct trace *t = play_trace(p);
@@ -96,6 +96,8 @@ static struct trail follow_key(struct play *p, const struct op *put, const struc
 			!lane_is_node(play_lanes(p), e->dst) || trace_request(t, e) || !message_names_key(p, e, trail.key))
 			continue;
 		bool has_value = carries_value(p, e, trail.key);
+		if (has_value && e->kind == EVENT_RECV && trace_message(t, e->msg)->seq < trail.arrival)
+			continue;
 		if (has_value && e->kind == EVENT_RECV) {
 			trail.earlier |= trail.arrival ? lane_bit(trail.holder) : 0;
 			trail.holder = e->dst;

@@ -9,15 +9,18 @@ import tempfile
 from harness import DLAB, ROOT, tally
 
 SEEDS = 40
+BRANCH_EVERY = 7
 
 
 def storms(lab, folder):
-    """The events of each run of the C reference."""
+    """The events of each run of the C reference, without those that start from a directed test."""
     subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "node", *(ROOT / "solutions" / lab / "c").glob("*.c"),
                     "-lpthread"], cwd=folder, check=True)
     subprocess.run([DLAB, "test", lab, "-t", "storm", "--seeds", str(SEEDS), "--keep", "--json", f"{lab}.json",
                     "--", "./node"], cwd=folder, check=True, capture_output=True)
     for path in pathlib.Path(folder, ".dlab/runs").glob(f"{lab}.*.db"):
+        if int(path.name.split(".")[-2]) % BRANCH_EVERY == 0:
+            continue
         lines = subprocess.check_output([DLAB, "export", path, "--as", "json"], text=True).splitlines()
         yield [json.loads(line) for line in lines]
 
@@ -49,9 +52,10 @@ def is_asked_on_recovery(run):
 
 
 def variants(lab, folder):
-    """Of each seed, in their order; None is the main row."""
+    """Of each seed, in their order; None is the main row. A seed that starts from a directed test has its number."""
     runs = json.loads(pathlib.Path(folder, f"{lab}.json").read_text())["tests"][0]["runs"]
-    return [run.get("variant", {}).get("id") for run in sorted(runs, key=lambda run: run["seed"])]
+    return [run.get("variant", {}).get("id") if run["seed"] % BRANCH_EVERY else run["seed"]
+            for run in sorted(runs, key=lambda run: run["seed"])]
 
 
 def has_note(run, words):
@@ -72,9 +76,9 @@ def main():
         "outages last from milliseconds to many seconds": min(down) < 0.01 and 5 < max(down) < 62,
         "a long outage adds few requests": max(len(requests(run)) for run in echo) < 500,
         "clients send to a node as it recovers": sum(map(is_asked_on_recovery, echo)) > SEEDS / 8,
-        "every eight seeds have each of four variants once": all(
-            sorted(collections.Counter(rows[start:start + 8]).values()) == [1, 1, 1, 1, 4]
-            for start in range(0, SEEDS, 8)),
+        "no eight seeds have a variant twice, or the main row more than four times": all(
+            count <= (1 if row else 4)
+            for start in range(0, SEEDS, 8) for row, count in collections.Counter(rows[start:start + 8]).items()),
         "small runs come first": max(len(run[0]["nodes"]) for run in first) == 3
         and max(len(run[0]["nodes"]) for run in lamport) == 5,
         "nodes crash after a write, although the lab does not ask for it": any(

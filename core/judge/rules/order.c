@@ -3,6 +3,8 @@
 #include "judge/check/register_scan.h"
 #include "judge/lab/claims.h"
 #include "judge/lab/live_check.h"
+#include "judge/lab/query.h"
+#include "judge/play/diagnosis/late_replies.h"
 #include "judge/play/diagnosis/op_claims.h"
 #include "judge/play/diagnosis/suspects.h"
 #include "judge/play/kit.h"
@@ -52,19 +54,38 @@ static struct lin_history rejected_ops(struct play *p, const struct object *o)
 
 /* --- words --- */
 
+/* The successful reply to an update, if it came after its client had given up; or NULL. */
+static const struct event *late_success(struct play *p, const struct lin_op *one)
+{
+	const struct event *reply = late_reply_to(p, history_at(play_history(p), one->index));
+	bool has_result = one->f != LIN_WRITE && one->f != LIN_CAS && one->f != LIN_APPEND;
+	return reply && !has_result && !event_is(p, reply, "error") ? reply : NULL;
+}
+
+/* A verdict uses every reply in the trace, even one that came after the answer that fits no more. */
+static struct lin_op with_outcome(struct play *p, const struct lin_op *one)
+{
+	const struct op *op = history_at(play_history(p), one->index);
+	const struct event *late = late_success(p, one);
+	struct lin_op shown = *one;
+	if (op->status == OP_OK || late)
+		shown.ret = late ? late->seq : op->return_seq;
+	return shown;
+}
+
 static const char *say_op(struct play *p, const struct object *o, const struct lin_op *one)
 {
 	const struct op *op = history_at(play_history(p), one->index);
-	struct lin_op shown = *one;
+	const struct event *late = late_success(p, one);
+	struct lin_op shown = with_outcome(p, one);
 	struct buf b = BUF_EMPTY;
-	if (op->status == OP_OK) /* perhaps only after the answer that fits no more */
-		shown.ret = op->return_seq;
 	if (o->key)
 		buf_printf(&b, "%s: ", json_get_string(play_json(p, op->request), o->key, "?"));
 	(o->key ? o->model->part : o->model)->show_op(&b, &shown);
 	if (op->code == ERROR_NO_KEY)
 		buf_str(&b, " (error 20)");
-	const char *answered = lin_is_maybe(&shown) ? "" : play_text(p, ", completed at %s", say_time(p, op->return_ns));
+	const char *answered = lin_is_maybe(&shown) ? "" : play_text(p, ", completed at %s%s",
+		say_time(p, late ? late->t_ns : op->return_ns), late ? " (after its client had given up)" : "");
 	const char *text = play_text(p, "%s, invoked at %s%s", buf_cstr(&b), say_time(p, op->call_ns), answered);
 	buf_done(&b);
 	return text;
@@ -74,13 +95,11 @@ static const char *say_op(struct play *p, const struct object *o, const struct l
 static struct finding_claim claim_of(struct play *p, const struct object *o, const struct lin_op *one, bool is_wrong)
 {
 	const struct op *op = history_at(play_history(p), one->index);
-	struct lin_op shown = *one;
+	struct lin_op shown = with_outcome(p, one);
 	struct buf b = BUF_EMPTY;
-	if (op->status == OP_OK)
-		shown.ret = op->return_seq;
 	(o->key ? o->model->part : o->model)->show_op(&b, &shown);
 	struct finding_claim claim = { .seq = serving_event(p, op), .is_wrong = is_wrong,
-		.says = play_text(p, "%s %s", lin_is_maybe(&shown) ? "received" : "served", buf_cstr(&b)) };
+		.says = play_text(p, "%s %s", lin_is_maybe(&shown) || late_success(p, one) ? "received" : "served", buf_cstr(&b)) };
 	buf_done(&b);
 	return claim;
 }

@@ -12,7 +12,7 @@ dfs.HEARTBEAT_MS, dfs.DEAD_MS = 1000, 3000
 class NameNode(dfs.MetadataServer):
     def load(self):
         super().load()
-        self.replaced = self.node.load("replaced") or []
+        self.once_committed = self.node.load("once_committed") or []
         self.safe_until = self.node.now() + (1500 if self.counter else 300)
 
     def refuses(self, msg):
@@ -36,14 +36,15 @@ class NameNode(dfs.MetadataServer):
             super().on_locate(msg)
 
     def on_commit(self, msg):
-        before = set(self.committed())
+        """It saves the candidates first, because a crash can come between the two saves."""
+        self.once_committed = sorted({*self.once_committed, *self.committed()})
+        self.node.save("once_committed", self.once_committed)
         super().on_commit(msg)
-        self.replaced += sorted(before - set(self.committed()))
-        self.node.save("replaced", self.replaced)
 
     def delete_stale(self, name):
+        replaced = {*self.once_committed} - {*self.committed()}
         for block, number in self.reports[name]:
-            if block in self.replaced:
+            if block in replaced:
                 self.node.send(name, {"type": "delete", "block": block, "version": number})
 
 

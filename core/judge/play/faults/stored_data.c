@@ -11,6 +11,7 @@
 #include "base/compare.h"
 #include "judge/lab/phase.h"
 #include "judge/play/diagnosis/hint_conditions.h"
+#include "judge/play/live/monitor.h"
 #include "judge/play/play.h"
 #include "process/writes.h"
 #include "verdict/explanation.h"
@@ -133,6 +134,8 @@ int play_overwrite_stored(struct play *p, int node, struct slice old, struct sli
 
 void play_note_files(struct play *p, enum note_type type, int node, const char *text)
 {
+	if (p->monitor) /* such a change may take back a step, whose replies a live check has already seen */
+		monitor_stop(p, "the test has changed a node's files");
 	play_record(p, &(struct event){ .kind = EVENT_NOTE, .arg = type, .why = (uint8_t)node, .src = LANE_NONE,
 		.dst = LANE_NONE, .text = slice_of(text) });
 }

@@ -66,13 +66,13 @@ bool branched_storm_draw(struct play *p)
 {
 	const struct lab *lab = p->lab;
 	const struct test *storm = p->spec->test;
-	if (!test_is_swarm(storm) || p->spec->seed % EVERY_SEEDS != 0 || p->spec->nodes || !play_time_is_exact(p))
+	if (!test_is_swarm(storm) || p->spec->seed % EVERY_SEEDS != 0 || !play_time_is_exact(p))
 		return false;
 	if (!lab->live || lab->kind != LAB_LINES || registry_folder(lab->id) || strcmp(storm->id, "storm") != 0)
 		return false;
 	uint64_t turn = p->spec->seed / EVERY_SEEDS - 1;
 	const struct test *origin = choose_origin(lab, turn);
-	if (!origin)
+	if (!origin || (p->spec->nodes && p->spec->nodes != origin->nodes))
 		return false;
 	swarm_draw_branch(p, origin, turn);
 	phases_name_variant(p, &(struct test){ .id = origin->id, .title = "a storm that starts from this directed test" });
