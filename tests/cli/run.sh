@@ -421,7 +421,7 @@ offers '^two-in-one $' dlab hint sockets two
 offers 'consensus .*protocol .*raft' dlab guide ''
 offers '^causal $' dlab guide chat ca
 offers '^ ?$' dlab test -t ''
-offers 'python c go javascript java rust' dlab new x --lang ''
+offers 'python c go javascript typescript java rust' dlab new x --lang ''
 offers 'test .*list' dlab help ''
 offers 'bash zsh' dlab completion ''
 offers 'sub' dlab test echo -- su

@@ -103,10 +103,11 @@ def new_workspace(folder: Path) -> Path:
 
 def javascript_check(work: Path, programs: list[Path]) -> Check:
     (work / "node.d.ts").write_text(NODE_TYPES)
-    shutil.copy(new_workspace(work.with_name("contracts")) / "dlab_contracts.d.ts", work)
+    if (work / "dlab.js").exists():
+        shutil.copy(new_workspace(work.with_name("contracts")) / "dlab_contracts.d.ts", work)
     return Check("tsc", ["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
                          "--target", "es2022", "--lib", "es2022", "--module", "es2022", "--typeRoots", "none",
-                         "node.d.ts", "dlab_contracts.d.ts", *map(str, [*work.glob("*.js"), *programs])], work)
+                         *map(str, [*work.glob("*.d.ts"), *work.glob("*.js"), *programs])], work)
 
 
 def typescript_check(paths: list[Path], scratch: Path) -> Check:
@@ -148,7 +149,8 @@ def rust_check(work: Path, programs: list[Path]) -> Check:
     commands = [f"{rustc} --crate-type rlib dlab.rs"] if (work / "dlab.rs").exists() else []
     # The solution of raft is also a library, on which that of raft-kv depends.
     library = ROOT / "solutions/raft/rust/lib.rs"
-    commands.append(f"{rustc} -L . --extern dlab --crate-type rlib --crate-name raft {shlex.quote(str(library))}")
+    if library.exists():
+        commands.append(f"{rustc} -L . --extern dlab --crate-type rlib --crate-name raft {shlex.quote(str(library))}")
     commands += [f"{rustc} -L . --extern dlab --extern raft {shlex.quote(str(program))}" for program in programs
                  if program.name == "main.rs" or program.parent.name != "solutions_raft_rust"]
     # The distribution's compiler comes first, because newer ones add warnings.

@@ -206,7 +206,7 @@ static int make_agents_file(const struct making *m, struct err *e)
 {
 	struct arena a = { 0 };
 	const char *own = course_followed() ? path_join(&a, course_followed()->folder, COURSE_AGENTS_FILE) : NULL;
-	const char *from = own && file_exists(own) ? own : path_join(&a, m->home, "core/template/AGENTS.md.in");
+	const char *from = own && file_exists(own) ? own : path_join(&a, m->home, "core/sdk/AGENTS.md.in");
 	int rc = m->added ? 0 : file_copy_new(from, path_join(&a, m->dir, "AGENTS.md"), e);
 	arena_done(&a);
 	return rc;
