@@ -295,7 +295,8 @@ static void edge_add(struct work *w, uint32_t from, uint32_t to, int why, int64_
 
 static void edge_ww(struct work *w, const struct write *from, const struct write *to)
 {
-	edge_add(w, from->txn, to->txn, TXN_WW, from->key, from->value, to->value);
+	txn_graph_link(w->g, (struct txn_edge){ .from = from->txn, .to = to->txn, .why = TXN_WW, .key = from->key,
+		.value = from->value, .next = to->value, .is_unread = !to->seen });
 }
 
 /* Done, and in no list: it stands after all that is in the longest one. Returns their fan, or TXN_NONE. */

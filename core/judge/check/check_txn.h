@@ -81,6 +81,7 @@ struct txn_edge {
 	int64_t key;       /* ww, wr, rw */
 	int64_t value;     /* ww, wr: appended by `from`; rw: the last that `from` saw, or TXN_NOTHING */
 	int64_t next;      /* ww, rw: appended by `to` */
+	bool is_unread;    /* ww on lists: no read has `next`, so it can only be after `value`, which a read has */
 };
 
 struct txn_anomaly {

@@ -27,7 +27,9 @@ static void explain_edge(struct buf *b, const struct history_file *h, const stru
 	const char *key = history_file_show(h, e->key), *value = history_file_show(h, e->value);
 	const char *next = history_file_show(h, e->next);
 	buf_printf(b, "T%zu before T%zu: ", from, to);
-	if (e->why == TXN_WW)
+	if (e->is_unread)
+		buf_printf(b, "a read of key %s has T%zu's %s but lacks T%zu's %s (ww)\n", key, from, value, to, next);
+	else if (e->why == TXN_WW)
 		buf_printf(b, "in key %s, T%zu's %s precedes T%zu's %s (ww)\n", key, from, value, to, next);
 	else if (e->why == TXN_WR)
 		buf_printf(b, "T%zu read T%zu's %s from key %s (wr)\n", to, from, value, key);

@@ -99,6 +99,17 @@ static const struct anomaly_text *wording_of(const struct txn_anomaly *x)
 	return &wordings[x->kind];
 }
 
+/* A lost append closes a cycle just as a misplaced one does, and the history cannot tell them apart. */
+static const char *hint_of(struct play *p, const struct txn_anomaly *x)
+{
+	for (const struct txn_edge *e = x->edges; e < x->edges + x->edges_n; e++)
+		if (e->is_unread)
+			return play_text(p, "a read of key %lld lacks %lld, so that append either came later or was lost. "
+				"Can two transactions extend the same version of a list? Otherwise, %s",
+				(long long)e->key, (long long)e->next, wording_of(x)->hint);
+	return wording_of(x)->hint;
+}
+
 /* --- one transaction --- */
 
 static bool involves_key(const struct txn_anomaly *x, int64_t key)
@@ -164,7 +175,9 @@ static void draw_edge(struct picture *d, const struct txn_edge *e, size_t from, 
 	long long key = e->key, value = e->value, next = e->next;
 	struct buf *b = &d->text;
 	buf_str(b, "\n|    | ");
-	if (e->why == TXN_WW)
+	if (e->is_unread)
+		buf_printf(b, "ww: a read of key %lld has T%zu's %lld but lacks T%zu's %lld", key, from, value, to, next);
+	else if (e->why == TXN_WW)
 		buf_printf(b, "ww: in key %lld, T%zu's %lld %s T%zu's %lld", key, to, next,
 			d->history->registers ? "overwrote" : "follows", from, value);
 	else if (e->why == TXN_WR)
@@ -291,7 +304,7 @@ static struct finding_subject subject_of(struct play *p, const struct txn_anomal
 	const char *seen = buf_take(play_arena(p), &d.text).s;
 	struct finding f = { .rule = play_text(p, "%s: no %s", model->name, w->name),
 		.source = c->as_elle ? play_text(p, TXN_SOURCE_ELLE "%s", txn_anomaly_name(play_arena(p), x)) : NULL,
-		.expected = w->expected, .seen = seen, .kind = FINDING_SAFETY, .hint = hint ? hint : w->hint,
+		.expected = w->expected, .seen = seen, .kind = FINDING_SAFETY, .hint = hint ? hint : hint_of(p, x),
 		.property = property_of(model, x), .subject = subject_of(p, x) };
 	add_claims(&f, &d);
 	play_fail_ops(p, d.ops, d.ops_n, f);
