@@ -117,6 +117,15 @@ static bool server_crash_may_explain(struct play *p, const struct op *read)
 	return last_event(p, EVENT_KILL, SERVER, LANE_NONE, read->return_seq) > workload_end(p, read);
 }
 
+/* The front end of `other` has crashed before the read; or any front end, if `other` is NULL. */
+static bool front_crash_may_explain(struct play *p, const struct op *read, const struct op *other)
+{
+	for (int node = SERVER + 1; node < play_nodes(p); node++)
+		if ((!other || other->node == node) && had_a_life(p, node, read->call_seq))
+			return true;
+	return false;
+}
+
 /* --- why a read is wrong --- */
 
 /* When there is no room, the last one makes it. */
@@ -429,12 +438,10 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 	const struct op *retried = wrong == COUNTER_TWICE ? changed_retry(p, read) : NULL;
 	if (retried)
 		return hint_changed(p, read, retried);
-	bool front_crashed = false;
-	for (int i = 1; i < play_nodes(p); i++)
-		front_crashed |= had_a_life(p, i, read->call_seq);
+	bool front_crashed = front_crash_may_explain(p, read, nullptr);
 	if (server_crash_may_explain(p, read))
-		return front_crashed ? "no single add explains this value, and both n1 and a front end have restarted. Find the "
-			"first wrong step of the counter in `dlab replay`, and check the key of that request" : ON_DISK;
+		return front_crashed ? "the sum does not show which add went wrong, and both n1 and a front end have crashed. "
+			"Find the first wrong step of the counter in `dlab replay`, and check the key of that request" : ON_DISK;
 	if (wrong == COUNTER_LOST && front_crashed)
 		return LIFE;
 	if (wrong == COUNTER_TWICE && keys_expire(p) && workload_end(p, read))
@@ -507,11 +514,11 @@ static int broken_rule(struct play *p, enum counter_wrong wrong, const struct op
 		return 0;
 	if (wrong == COUNTER_TWICE && may_be_age(p, read))
 		return RULE_SAFE_EXPIRY;
+	bool front_crashed = front_crash_may_explain(p, read, other);
 	if (server_crash_may_explain(p, read))
-		return RULE_DURABILITY;
-	for (int node = SERVER + 1; node < play_nodes(p); node++)
-		if ((!other || other->node == node) && had_a_life(p, node, read->call_seq))
-			return RULE_FRONT_END_RECOVERY;
+		return front_crashed ? 0 : RULE_DURABILITY; /* after both crashes, only the general rule is surely broken */
+	if (front_crashed)
+		return RULE_FRONT_END_RECOVERY;
 	return wrong == COUNTER_TWICE && may_have_expired(p, read, other) ? RULE_SAFE_EXPIRY : 0;
 }
 
