@@ -121,14 +121,34 @@ static bool *mark_first_replies(struct play *p)
 	return is_first;
 }
 
-static void collect(struct play *p, struct extra_replies *late, struct extra_replies *repeated)
+/* The request was delivered more often than it had been answered before this reply. */
+static bool answers_another_copy(const struct play *p, const struct op *op, const struct event *reply)
+{
+	int64_t id = trace_request_id(p->trace, reply), unanswered = 0;
+	for (const struct event *e = trace_at(p->trace, op->call_seq); e != reply; e = trace_at(p->trace, e->seq + 1)) {
+		if ((e->kind == EVENT_CALL || e->kind == EVENT_RECV) && e->src == reply->dst)
+			unanswered += trace_request_id(p->trace, e) == id;
+		else if (e->kind == EVENT_REPLY && e->dst == reply->dst)
+			unanswered -= e->arg == id;
+	}
+	return unanswered > 0;
+}
+
+/* Returns true if any reply was neither late nor repeated, because it answers a copy of its request. */
+static bool collect(struct play *p, struct extra_replies *late, struct extra_replies *repeated)
 {
 	const bool *is_first = mark_first_replies(p);
+	bool has_copies = false;
 	FOR_TRACE(e, p->trace, 1) {
 		const struct op *op = e->kind == EVENT_REPLY && !is_first[e->seq] ? request_of(p, e) : NULL;
-		if (op && !op->alike && !event_mark(e))
+		if (!op || op->alike || event_mark(e))
+			continue;
+		if (op->return_seq && answers_another_copy(p, op, e))
+			has_copies = true;
+		else
 			note_reply(op->return_seq ? repeated : late, e, op);
 	}
+	return has_copies;
 }
 
 static const char *say_late(struct play *p, const struct extra_replies *r)
@@ -165,11 +185,10 @@ void late_replies_explain(struct play *p)
 	struct result *r = p->result;
 	struct extra_replies late = { 0 }, repeated = { 0 };
 	int at = result_find_warning(r, WARNING_EXTRA_REPLY);
-	if (at >= 0 || r->verdict == VERDICT_FAIL)
-		collect(p, &late, &repeated);
+	bool has_copies = (at >= 0 || r->verdict == VERDICT_FAIL) && collect(p, &late, &repeated);
 	if (at < 0) {
 		late.count = 0;
-	} else if (late.count || repeated.count) {
+	} else if (late.count || repeated.count || has_copies) {
 		free(r->notices[at].text);
 		memmove(r->notices + at, r->notices + at + 1, (size_t)(--r->notices_n - at) * sizeof *r->notices);
 	}
