@@ -324,8 +324,9 @@ static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const s
 {
 	int node = trace_at(play_trace(p), b->seq)->src;
 	uint64_t heard = heard_between(p, s->rule, a->seq, b);
-	uint64_t restart = blamed_restart(p, node, heard ? heard : a->seq, b->seq);
 	bool own = event_lane(trace_at(play_trace(p), a->seq)) == node;
+	uint64_t known_since = own || !heard ? a->seq : heard; /* any restart after this may have lost `a` */
+	uint64_t restart = blamed_restart(p, node, known_since, b->seq);
 	uint64_t older = restart || !heard || !is_written(p, s->rule, heard) ? 0 : older_receipt(p, s, heard, b, entry);
 	uint64_t way[] = { older && !own ? 0 : a->seq, own && restart ? 0 : heard, older, restart, b->seq };
 	struct finding f = { .rule = "clock condition: if a happened before b, then a has the smaller timestamp",
