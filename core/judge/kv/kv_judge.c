@@ -392,6 +392,23 @@ static const char *hint_killed(const struct account *a, const char *then)
 		a->kv->restarted ? a->kv->restarted : "", then);
 }
 
+/* The grader also delivers requests again that were answered long before. These copies are not among the tries. */
+static void mention_copy(const struct account *a, const struct old_again *o, struct shape *s)
+{
+	if (!o->w || !o->w->answered)
+		return;
+	const struct op *original = o->w->answered;
+	const struct event *copy = nullptr;
+	FOR_EVENTS(e, a->p, original->return_seq, EVENT_CALL, original->f)
+		if (e->seq < returned(o->r) && slice_eq(e->text, original->request))
+			copy = e;
+	if (!copy)
+		return;
+	const char *fact = play_text(a->p, "A copy of %s arrived at %s", kv_name(a->p, o->w), say_time(a->p, copy->t_ns));
+	s->seen = play_text(a->p, "%s. %s", s->seen, citation_add(a->p, copy->seq, fact));
+	s->hint = play_text(a->p, "%s Or was that copy executed again?", s->hint);
+}
+
 static void blame(const struct account *a, const struct old_again *o, struct shape *s)
 {
 	uint64_t crash = suspect_crash(a->p, ANY_LANE, kv_call(o->x), returned(o->r));
@@ -439,6 +456,8 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 		s->blames_crash = !why_old && killed && !kept;
 		s->hint = why_old ? why_old : killed && !kept ? hint_killed(a, HINT_READ) : HINT_READ;
 	}
+	if (!kept)
+		mention_copy(a, o, s);
 }
 
 /* A value was there, then x put another there, and then r found the old one again. */
