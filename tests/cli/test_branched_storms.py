@@ -43,10 +43,15 @@ class BranchedStorms(Case):
         self.assertIn(run["rule"], self.dlab("shrink", run["file"]))
 
     def test_a_violation_that_the_lesson_allows_fails_nothing(self):
-        """Some tests of `quorum` have R + W <= N, so faults make their reads stale."""
+        """A test of `generals` has too few loyal nodes for agreement."""
         for seed in range(EVERY, 10 * EVERY, EVERY):
-            run = self.storm("quorum", "solutions/quorum/python/quorum.py", seed, status=0)
+            run = self.storm("generals", "solutions/generals/python/generals.py", seed, status=0)
             self.assertEqual((run["verdict"], run.get("skipped", [])), ("passed", []))
+
+    def test_a_storm_of_an_early_part_needs_no_later_one(self):
+        for seed in range(EVERY, 8 * EVERY, EVERY):
+            run = self.storm("quorum", "tests/right/quorum/starter_delete.py", seed, status=0)
+            self.assertRegex(run["variant"]["id"], "^(enough|siblings)")
 
     def test_a_reply_that_the_test_takes_back_is_not_held_against_the_node(self):
         """`count-restart` empties a file that the node has just rewritten, as a crash inside that step would."""

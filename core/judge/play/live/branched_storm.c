@@ -38,27 +38,53 @@ struct branch {
 
 /* --- the choice of a test --- */
 
+/* The first directed test of the same part; NULL if there is none. */
+static const struct test *first_of_part(const struct lab *lab, const struct test *test)
+{
+	for (const struct test *t = lab->tests; test->part && test->part->id && t->id; t++)
+		if (!t->storms && t->part && t->part->id && strcmp(t->part->id, test->part->id) == 0)
+			return t;
+	return NULL;
+}
+
+/* A storm that belongs to a part demands nothing of the later ones. */
+static bool is_in_later_part(const struct play *p, const struct test *t)
+{
+	const struct test *of_storm = first_of_part(p->lab, p->spec->test), *of_test = first_of_part(p->lab, t);
+	return of_storm && of_test && of_test > of_storm;
+}
+
+static bool storm_needs_all_parts(const struct play *p)
+{
+	for (const struct test *t = p->lab->tests; t->id; t++)
+		if (is_in_later_part(p, t))
+			return false;
+	return true;
+}
+
 /* `make bench` names the test that was written for a node's bug, because that test would prove nothing. */
-static bool is_origin(const struct test *t)
+static bool is_origin(const struct play *p, const struct test *t)
 {
 	bool is_left_out = slice_is(slice_of(getenv("DLAB_STORMS_WITHOUT")), t->id);
 	bool can_be_abandoned = !t->etcd && !t->day.garbage && !scenario_of_test(t) && !treason_is_generated(&t->treason) &&
 		!(t->needs & NEEDS_DATA_FOLDERS);
-	return t->kind == TEST_SAFETY && !t->storms && t->nodes <= MOST_NODES && can_be_abandoned && !is_left_out;
+	return t->kind == TEST_SAFETY && !t->storms && t->nodes <= MOST_NODES && can_be_abandoned &&
+		!is_in_later_part(p, t) && !is_left_out;
 }
 
 /* The tests take turns, from the last one, which usually reaches the deepest state. */
-static const struct test *choose_origin(const struct lab *lab, uint64_t turn)
+static const struct test *choose_origin(const struct play *p, uint64_t turn)
 {
+	const struct lab *lab = p->lab;
 	uint64_t origins = 0;
 	for (const struct test *t = lab->tests; t->id; t++)
-		origins += is_origin(t);
+		origins += is_origin(p, t);
 	if (origins == 0)
 		return NULL;
 	uint64_t before = origins - 1 - turn % origins;
 	const struct test *t = lab->tests;
-	for (; !is_origin(t) || before > 0; t++)
-		before -= is_origin(t);
+	for (; !is_origin(p, t) || before > 0; t++)
+		before -= is_origin(p, t);
 	return t;
 }
 
@@ -71,7 +97,7 @@ bool branched_storm_draw(struct play *p)
 	if (!lab->live || lab->kind != LAB_LINES || registry_folder(lab->id) || strcmp(storm->id, "storm") != 0)
 		return false;
 	uint64_t turn = p->spec->seed / EVERY_SEEDS - 1;
-	const struct test *origin = choose_origin(lab, turn);
+	const struct test *origin = choose_origin(p, turn);
 	if (!origin || (p->spec->nodes && p->spec->nodes != origin->nodes))
 		return false;
 	swarm_draw_branch(p, origin, turn);
@@ -145,6 +171,8 @@ static void start_clients(struct play *p, struct branch *b)
 		play_workload_start(p, &(struct workload){ .clients = CLIENTS, .first_client = SKIP_CLIENTS - CLIENTS - 1,
 			.duration_ms = 3600 * 1000, .rate = REQUESTS_PER_S, .timeout_ms = TIMEOUT_MS, .next = repeat_request,
 			.arg = b });
+	if (!storm_needs_all_parts(p)) /* the lab's load may use any request */
+		return;
 	struct live_commands *c = arena_zero(&p->arena, sizeof *c);
 	c->play = p;
 	struct run_state state = live_state(c);
