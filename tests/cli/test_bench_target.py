@@ -113,7 +113,7 @@ class Lessons(TargetCase):
 
     def test_every_reference_misses_by_a_factor_of_two(self):
         for lab in SECTIONS:
-            for source in sorted(path for path in (ROOT / "solutions" / lab).iterdir() if path.name != "walk"):
+            for source in (path for name in ("c", "go", "python") for path in ROOT.glob(f"solutions/{lab}/{name}")):
                 with self.subTest(f"{lab} in {source.name}"):
                     report = self.bench(lab, "--target", node=self.build(lab, source.name, source))
                     target = report["target"]

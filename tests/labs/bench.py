@@ -17,6 +17,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import ROOT, SOAK, dlab, tally  # noqa: E402
 from lab import Lab  # noqa: E402
+from sdk.solutions import install_solution  # noqa: E402
 
 # The clients of the first three send no repeated requests. The others' figures would mean nothing.
 REFUSED = ("generals", "scheduler", "sockets",
@@ -25,9 +26,8 @@ SMALL_POINT = "--clients 4 --for 100ms"
 SMALL_POINTS = {"shard": f"{SMALL_POINT} --nodes 4", "shard-kv": f"{SMALL_POINT} --nodes 9",
                 "replication": f"{SMALL_POINT} --nodes 3",
                 **dict.fromkeys(("pbft", "tendermint", "hotstuff"), f"{SMALL_POINT} --nodes 4")}
-# For the languages whose solutions are built in a workspace: the tool, and the folder of a lab's sources.
-IN_WORKSPACE = {"javascript": ("node", "{lab}"), "java": ("javac", "src/main/java/{package}"),
-                "rust": ("cargo", "{lab}/src")}
+# For the languages whose solutions are built in a workspace: the tool.
+IN_WORKSPACE = {"javascript": "node", "typescript": "node", "java": "javac", "rust": "cargo"}
 
 
 def bench(lab, options, command, folder):
@@ -47,15 +47,13 @@ def workspace_with(lab, source, scratch):
     work = scratch / language
     if not work.exists():
         dlab("new", work, "--lang", language)
-    sources = work / IN_WORKSPACE[language][1].format(lab=lab, package=lab.replace("-", "_"))
-    shutil.rmtree(sources)
-    shutil.copytree(source, sources)
+    install_solution(work, lab, language)
     return work
 
 
 def prepare(lab, language, source, scratch):
     """Returns the node's command, and the folder in which to run dlab."""
-    tool = IN_WORKSPACE[language][0] if language in IN_WORKSPACE else {"go": "go"}.get(language, "cc")
+    tool = IN_WORKSPACE[language] if language in IN_WORKSPACE else {"go": "go"}.get(language, "cc")
     if not shutil.which(tool):
         raise unittest.SkipTest(f"{tool} is not installed")
     if language in IN_WORKSPACE:
