@@ -84,7 +84,8 @@ static int first_to_reply(struct play *p, const struct op *get, int otherwise)
 	return otherwise;
 }
 
-/* Replies are left out: they relay a value, but do not hand it over. So is a message from before the key's last move. */
+/* Replies are left out: they relay a value, but do not hand it over. So is a message that was sent before the key's
+ * last move. */
 static struct trail follow_key(struct play *p, const struct op *put, const struct op *get)
 {
 	const struct trace *t = play_trace(p);

@@ -11,8 +11,8 @@ EVERY = 7
 class BranchedStorms(Case):
     def storm(self, lab, node, seed, without="", status=None):
         """Its run. `node` is a path below the repository."""
-        self.dlab("test", lab, "-t", "storm", "--seed", seed, "--seeds", 1, "--no-shrink", "--json", "report.json", "--",
-                  sys.executable, ROOT / node, env={"DLAB_STORMS_WITHOUT": without}, status=status)
+        self.dlab("test", lab, "-t", "storm", "--seed", seed, "--seeds", 1, "--no-shrink", "--json", "report.json",
+                  "--", sys.executable, ROOT / node, env={"DLAB_STORMS_WITHOUT": without}, status=status)
         return json.loads((self.folder / "report.json").read_text())["tests"][0]["runs"][0]
 
     def first_catch(self, lab, node, without):
@@ -35,8 +35,9 @@ class BranchedStorms(Case):
         self.assertNotIn("no client had sent it", run["seen"])
 
     def test_a_failure_can_be_repeated_forked_and_shrunk(self):
-        run = self.first_catch("shard", "tests/wrong/shard/drops_repeated_put.py", "")
-        self.assertEqual(self.storm("shard", "tests/wrong/shard/drops_repeated_put.py", run["seed"])["hash"], run["hash"])
+        node = "tests/wrong/shard/drops_repeated_put.py"
+        run = self.first_catch("shard", node, "")
+        self.assertEqual(self.storm("shard", node, run["seed"])["hash"], run["hash"])
         fork = self.dlab("run", "--from", run["file"], "--at", "0", typed="go 60s\n", status=None)
         self.assertIn("The test failed", fork)
         self.assertIn(run["rule"], fork)

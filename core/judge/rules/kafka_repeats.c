@@ -77,7 +77,7 @@ static void take_send(struct repeats *r, struct kafka_op *send)
 		add_message(r, &r->value[value], m, send);
 	m->may_exist |= send->outcome != OUTCOME_FAIL;
 	m->is_acknowledged |= send->outcome == OUTCOME_OK;
-	if (send->outcome == OUTCOME_OK && !*message_at(r, value, e->offset)) /* a later send cannot explain an earlier poll */
+	if (send->outcome == OUTCOME_OK && !*message_at(r, value, e->offset)) /* a poll may precede a later send */
 		*message_at(r, value, e->offset) = m;
 	e->value = m->value;
 }

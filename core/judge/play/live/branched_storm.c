@@ -221,7 +221,8 @@ static void play_storm(struct play *p)
 static void play_storm_as_phase(struct play *p)
 {
 	static const struct test_phase phases[] = {
-		{ .id = "faults", .title = "random faults, from the state that the test has reached", .play = play_storm }, { 0 }
+		{ .id = "faults", .title = "random faults, from the state that the test has reached", .play = play_storm },
+		{ 0 }
 	};
 	p->swarm->test.phases = phases;
 	play_phases(p, NULL);
