@@ -207,7 +207,7 @@ static void name_faults(struct comparison *c, const json_t *parting)
 	}
 	c->is_short &= last || c->q->has_short_answer; /* otherwise the test did something that no command can do */
 	faults = arena_printf(a, "%s%s%s", faults, *faults ? " and " : "",
-		last ? last : "no fault, only requests that come very close together");
+		last ? last : "no fault, only a race among requests and messages");
 	struct buf hint = BUF_EMPTY;
 	uint64_t step = (uint64_t)json_get_int(json_array_get(json_get(parting, "versions"), 0), "seq", 0);
 	const struct event *input = step ? trace_at(c->changed.trace, step) : NULL;
@@ -220,7 +220,8 @@ static void name_faults(struct comparison *c, const json_t *parting)
 	}
 	c->q->hint = buf_take(a, &hint).s;
 	c->q->credit = arena_printf(a, "Full credit needs three things: the cause (here, %s), its order among the requests "
-		"and messages, and the harm that follows. Other nodes, values and exact times make no difference.\n%s%s"
+		"and messages, and the harm that follows. Names and values may differ. Each fault must hit a node with the same "
+		"job as above, and a wait that changes the order of events makes an answer wrong.\n%s%s"
 		"Another schedule counts too, if the student can say how it makes this line matter.\n"
 		"No credit for repeating the rule, for listing faults without saying when, or for an order of events in which "
 		"both versions do the same.\n", faults, c->q->credit, alike);

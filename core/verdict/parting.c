@@ -52,11 +52,11 @@ static bool is_same(const struct trace *t, const struct event *e, const struct t
 
 /* --- the outputs of a step --- */
 
-/* NULL at the node's next input. */
+/* NULL at the node's next input, or when dlab kills it. */
 static const struct event *next_output(struct step s, const struct event *after)
 {
 	FOR_TRACE(e, s.trace, after->seq + 1) {
-		if (step_receiver(trace_lanes(s.trace), e) == s.input->dst)
+		if (step_receiver(trace_lanes(s.trace), e) == s.input->dst || (e->kind == EVENT_KILL && e->src == s.input->dst))
 			break;
 		if (e->src == s.input->dst && is_output(s.trace, e))
 			return e;
@@ -122,6 +122,15 @@ static bool find_first_difference(struct step both[2])
 	return output;
 }
 
+/* How many equal inputs precede this one in its instant. */
+static int rank_in_instant(struct step s)
+{
+	int rank = 0;
+	for (uint64_t seq = s.input->seq - 1; seq > 0 && trace_at(s.trace, seq)->t_ns == s.input->t_ns; seq--)
+		rank += is_same(s.trace, s.input, s.trace, trace_at(s.trace, seq));
+	return rank;
+}
+
 /* Follows an event's causes back to a client's request, and sets the inputs to the earliest step on that path which
  * both versions took, with different outputs. Only a step after the present inputs replaces them, and only if its input
  * has their type. Then the changed line has probably acted again, whereas other steps merely show its consequences. */
@@ -137,7 +146,8 @@ static void prefer_cause_of(struct step both[2], uint64_t seq)
 			if (e->t_ns > a.input->t_ns || a.input->kind != both[0].input->kind || a.input->type != both[0].input->type)
 				break;
 			b.input = e;
-			if (is_same(a.trace, a.input, b.trace, e) && steps_differ(a, b))
+			if (is_same(a.trace, a.input, b.trace, e) && rank_in_instant(a) == rank_in_instant(b) &&
+				steps_differ(a, b))
 				memcpy(earliest, ((struct step[]){ a, b }), sizeof earliest);
 		}
 	}
@@ -237,7 +247,7 @@ static void add_own_outputs(struct buf *b, struct step s, struct step other)
 		buf_printf(b, "; and %d more", count - OUTPUTS_SHOWN);
 	if (!count)
 		buf_str(b, !steps_differ(s, other) ? "wrote the same lines, in its own order" :
-			next_output(s, s.input) ? "did not do what the other version did" : "did nothing");
+			next_output(s, s.input) ? "did only what both versions do" : "did nothing");
 }
 
 static json_t *describe_version(struct step s, struct step other)

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 #include <cmocka.h>
 
 #include "verdict/parting.h"
@@ -105,6 +106,23 @@ static void a_harmless_difference_gives_way_to_the_violation(void **)
 	json_decref(needed);
 }
 
+static void equal_inputs_of_one_instant_are_paired_in_order(void **)
+{
+	static const char *const replies[2][2] = { { "{\"id\":1}", "{\"id\":2}" }, { "{\"id\":3}", "{\"id\":4}" } };
+	uint64_t evidence = 0;
+	read_at_n2(5);
+	for (int version = 1; version >= 0; version--)
+		for (int i = 0; i < 2; i++) {
+			runs[version].ms = 9;
+			add(&runs[version], EVENT_CALL, CLIENT, N2, "{\"type\":\"read\"}");
+			uint64_t reply = add(&runs[version], EVENT_REPLY, N2, CLIENT, replies[version][i]);
+			evidence = i == 0 ? reply : evidence;
+		}
+	json_t *parting = parting_find(runs[0].trace, runs[1].trace, &evidence, 1);
+	assert_non_null(strstr(json_text(json_array_get(json_get(parting, "versions"), 1), "did"), "id=3"));
+	json_decref(parting);
+}
+
 static void different_private_messages_from_the_start_are_two_designs(void **)
 {
 	forward(&runs[0], 1, "{\"type\":\"copy\"}");
@@ -120,6 +138,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(prints_and_ids_are_no_difference, begin, end),
 		cmocka_unit_test_setup_teardown(a_step_has_its_input_and_both_outputs, begin, end),
 		cmocka_unit_test_setup_teardown(a_harmless_difference_gives_way_to_the_violation, begin, end),
+		cmocka_unit_test_setup_teardown(equal_inputs_of_one_instant_are_paired_in_order, begin, end),
 		cmocka_unit_test_setup_teardown(different_private_messages_from_the_start_are_two_designs, begin, end),
 	};
 	return cmocka_run_group_tests(tests, nullptr, nullptr);
