@@ -210,10 +210,11 @@ static void test_the_files_are_the_labs_and_those_it_imports(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(others); i++)
 		add_file(f, others[i], "x = 1\n");
 	struct source_files files = files_of_raft(f);
-	assert_int_equal(files.n, 3);
+	assert_int_equal(files.n, 4);
 	assert_string_equal(files.file[0].path, "raft/log.py");
 	assert_string_equal(files.file[1].path, "raft/node.py");
 	assert_string_equal(files.file[2].path, "common/disk.py");
+	assert_string_equal(files.file[3].path, "common/unused.py"); /* a folder is imported as a whole */
 }
 
 /* A file can end anywhere, and its probes must keep all of its text. */
