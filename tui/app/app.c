@@ -421,6 +421,8 @@ static int show(const struct app_spec *spec, struct err *e)
 	presenter_end(&a.presenter);
 	demo_list_close(&a.demos);
 	int status = spec->demo ? puzzle_status(&a.control.puzzle) : test_watch_end(&a.watch);
+	if (spec->live && !spec->demo && a.control.has_failed)
+		status = EXIT_FAILED;
 	rc = a.term && rc == 0 ? status : -1;
 	grid_done(&a.grid);
 	dash_done(&a.dash);

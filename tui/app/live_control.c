@@ -18,6 +18,7 @@
 #include "model/sharing.h"
 #include "serve/http_server.h"
 #include "serve/share_link.h"
+#include "trace/store/db_file.h"
 
 enum { FORK_LIMIT_MS = 120000, COMMAND_LIMIT_MS = 5000, FRAME_WAIT_MS = 10, QUIET_START_MS = 500, ADVANCE_MAX_S = 60 };
 
@@ -75,20 +76,26 @@ static void stop_serving(struct live_control *c)
 	c->serve_words = NULL;
 }
 
-/* Each run has a file of its own, in the workspace's runs, from where it can be repeated. */
+/* Each run has a file of its own, in the workspace's runs, from where it can be repeated. Owned by the caller. */
+static char *path_of_run(struct live_control *c, int number, struct err *e)
+{
+	char *runs = demo_runs(&c->fallback, e);
+	char *path = runs ? xasprintf("%s/free.live-%ld-%d.db", runs, (long)getpid(), number) : NULL;
+	free(runs);
+	return path;
+}
+
 static struct live *start_run(struct live_control *c, char *const *words, const char *cwd, struct err *e)
 {
 	static char dlab[] = "dlab", run[] = "run", store[] = "--store", as_demo[] = "--as-demo";
-	char *runs = demo_runs(&c->fallback, e);
-	if (!runs)
+	char *path = path_of_run(c, ++c->stores, e);
+	if (!path)
 		return NULL;
-	char *path = xasprintf("%s/free.live-%ld-%d.db", runs, (long)getpid(), ++c->stores);
 	char **argv = live_add_words(live_add_words(NULL, (char *[]){ dlab, run, store, path, as_demo, NULL }), words);
 	struct live *l = live_start(&(struct live_spec){ .argv = argv, .cwd = cwd, .store = path,
 		.sim = is_sim(words) }, e);
 	command_free(argv);
 	free(path);
-	free(runs);
 	return l;
 }
 
@@ -109,7 +116,7 @@ static void stop_run(struct live_control *c, struct live **run, bool is_branch)
 	char *path = xstrdup(live_path(*run));
 	if (c->presenter->live == *run)
 		c->presenter->live = NULL;
-	live_stop(*run);
+	c->has_failed = live_stop(*run);
 	*run = NULL;
 	if (is_branch && c->branch.n) {
 		script_of_branch(c, &script);
@@ -139,6 +146,8 @@ void control_stop(struct live_control *c)
 
 void control_done(struct live_control *c)
 {
+	for (char *path; c->stores > 0 && (path = path_of_run(c, c->stores--, &(struct err){ "" })); free(path))
+		db_end_wal(path);
 	puzzle_done(&c->puzzle);
 	locked_folder_close(&c->fallback);
 }

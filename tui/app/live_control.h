@@ -26,6 +26,7 @@ struct live_control {
 	char **words;                  /* that control_start was given */
 	char **serve_words;            /* the options with which a fork goes on serving; NULL: the run is not served */
 	int64_t starting_since_ns;     /* 0 once the nodes are up */
+	bool has_failed;               /* the run that was stopped last */
 	int stores;                    /* run files so far */
 	struct locked_folder fallback; /* for them, in a read-only workspace */
 };

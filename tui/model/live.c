@@ -7,8 +7,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/exit_status.h"
 #include "base/subprocess.h"
 #include "trace/store/store.h"
 
@@ -227,17 +229,17 @@ void live_await_services(struct live *l)
 			kill(l->pid, SIGINT);
 }
 
-void live_stop(struct live *l)
+bool live_stop(struct live *l)
 {
 	if (!l)
-		return;
+		return false;
 	push(l);
 	close(l->in); /* the end of its input is the end of the run */
 	if (!has_ended(l, STOP_LIMIT_MS))
 		kill(l->pid, SIGTERM);
 	if (!has_ended(l, STOP_LIMIT_MS))
 		kill(l->pid, SIGKILL);
-	subprocess_wait(l->pid);
+	int status = subprocess_wait(l->pid);
 	read_words(l);
 	close(l->err);
 	close(l->ended);
@@ -245,4 +247,5 @@ void live_stop(struct live *l)
 	buf_done(&l->words);
 	free(l->path);
 	free(l);
+	return status == W_EXITCODE(EXIT_FAILED, 0);
 }

@@ -45,7 +45,8 @@ const char *live_error(struct live *);
 /* Once the dashboard has left the terminal: ends a Compose project, however long its services take to stop. It blocks
  * SIGINT, and passes it on. NULL and other runs are ignored. */
 void live_await_services(struct live *);
-/* Asks it to end, waits a moment, and ends it. Its file stays. */
-void live_stop(struct live *);
+/* Asks it to end, waits a moment, and ends it. Its file stays.
+ * True if the run has failed, as when its nodes or its twin did not start. */
+bool live_stop(struct live *);
 
 #endif

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "store.h"
+#include "store_tables.h"
 
 enum { PAGE_BYTES = 4096 };
 
@@ -95,6 +96,13 @@ void db_roll_back(sqlite3 *reader)
 void db_merge_wal(sqlite3 *reader)
 {
 	repair(sqlite3_db_filename(reader, "main"), "PRAGMA schema_version; PRAGMA wal_checkpoint(TRUNCATE)");
+}
+
+void db_end_wal(const char *path)
+{
+	char *plain = store_plain_path(path);
+	repair(plain, "PRAGMA journal_mode=MEMORY");
+	free(plain);
 }
 
 /* Only the first byte, which SQLite never locks. On NFS, flock would lock the whole file and block SQLite. */

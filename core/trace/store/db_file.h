@@ -17,6 +17,9 @@ const char *db_journal_sql(const char *path);
 void db_roll_back(sqlite3 *reader);
 /* Moves what a killed writer left in the WAL into the file itself, so that the file can be copied alone. */
 void db_merge_wal(sqlite3 *reader);
+/* A reader that outlasts the writer keeps the file in WAL mode. After it has closed the file, this leaves one file with
+ * everything in it. Nothing happens while another connection is open. */
+void db_end_wal(const char *path);
 
 /* Marks the file as being written, until the returned descriptor is closed; -1 if it cannot. Close it after the
  * database, because closing any descriptor of a file releases SQLite's locks on it. */

@@ -43,6 +43,8 @@ int store_amend_verdict(const char *path, const struct store_meta *m, struct err
 	sqlite3 *db = NULL;
 	bool ok = sqlite3_open_v2(plain, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK && amend(db, m);
 	int rc = ok ? 0 : err_set(e, "cannot update %s: %s", path, sqlite3_errmsg(db));
+	if (ok) /* a reader may have kept the file in WAL mode */
+		sqlite3_wal_checkpoint_v2(db, NULL, SQLITE_CHECKPOINT_PASSIVE, NULL, NULL);
 	sqlite3_close(db);
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	free(plain);

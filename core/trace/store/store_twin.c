@@ -53,6 +53,8 @@ int store_pack_twin(const char *run, bool is_solution, struct err *e)
 		sqlite3_step(insert) == SQLITE_DONE;
 	int rc = is_packed ? 0 : err_set(e, "the twin's run stays in %s: %s", path, sqlite3_errmsg(image ? db : twin));
 	sqlite3_finalize(insert);
+	if (is_packed) /* a dashboard that is reading the run has kept it in WAL mode */
+		sqlite3_wal_checkpoint_v2(db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
 	sqlite3_close(db);
 	sqlite3_close(twin);
 	sqlite3_free(image);
