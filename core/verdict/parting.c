@@ -44,32 +44,48 @@ static bool is_same_lane(const struct trace *t, int a, int b)
 	return a == b || (lane_is_client(trace_lanes(t), a) && lane_is_client(trace_lanes(t), b));
 }
 
+static bool is_alike(const struct trace *t, const struct event *e, const struct trace *other, const struct event *o)
+{
+	return e->kind == o->kind && is_same_lane(t, e->src, o->src) && is_same_lane(t, e->dst, o->dst) &&
+		content_of(t, e) == content_of(other, o);
+}
+
 static bool is_same(const struct trace *t, const struct event *e, const struct trace *other, const struct event *o)
 {
-	return e->kind == o->kind && e->t_ns == o->t_ns && is_same_lane(t, e->src, o->src) &&
-		is_same_lane(t, e->dst, o->dst) && content_of(t, e) == content_of(other, o);
+	return e->t_ns == o->t_ns && is_alike(t, e, other, o);
 }
 
 /* --- the outputs of a step --- */
 
+static bool is_print(const struct trace *, const struct event *e)
+{
+	return e->kind == EVENT_LOG;
+}
+
 /* NULL at the node's next input, or when dlab kills it. */
-static const struct event *next_output(struct step s, const struct event *after)
+static const struct event *next_in_step(struct step s, const struct event *after, typeof(is_output) *is_wanted)
 {
 	FOR_TRACE(e, s.trace, after->seq + 1) {
 		if (step_receiver(trace_lanes(s.trace), e) == s.input->dst || (e->kind == EVENT_KILL && e->src == s.input->dst))
 			break;
-		if (e->src == s.input->dst && is_output(s.trace, e))
+		if (e->src == s.input->dst && is_wanted(s.trace, e))
 			return e;
 	}
 	return NULL;
 }
 
-/* The next output that the other version's step lacks. */
+/* A step without an input has no outputs. */
+static const struct event *next_output(struct step s, const struct event *after)
+{
+	return s.input ? next_in_step(s, after, is_output) : NULL;
+}
+
+/* The next output that the other version's step lacks. Times are ignored, since only an SDK node takes no time. */
 static const struct event *next_own_output(struct step s, const struct event *e, struct step other)
 {
 	while ((e = next_output(s, e))) {
 		const struct event *match = next_output(other, other.input);
-		while (match && !is_same(s.trace, e, other.trace, match))
+		while (match && !is_alike(s.trace, e, other.trace, match))
 			match = next_output(other, match);
 		if (!match)
 			break;
@@ -120,6 +136,32 @@ static bool find_first_difference(struct step both[2])
 		both[i].input = trace_at(both[i].trace, seq);
 	}
 	return output;
+}
+
+/* For versions that first differ only in timing: pairs each node's inputs in their order, and sets the first pair with
+ * different outputs. If the inputs diverge before that, the timing matters, and its step stays. False if neither
+ * happens. */
+static bool find_difference_in_content(struct step both[2])
+{
+	uint64_t paired[NODES_MAX] = {};
+	struct step a = both[0], b = both[1];
+	FOR_TRACE(e, a.trace, 1) {
+		if (!is_input(a.trace, e))
+			continue;
+		a.input = e;
+		b.input = next_compared(b.trace, paired[e->dst]);
+		while (b.input && step_receiver(trace_lanes(b.trace), b.input) != e->dst)
+			b.input = next_compared(b.trace, b.input->seq);
+		if (!b.input || !is_alike(a.trace, e, b.trace, b.input))
+			return true;
+		paired[e->dst] = b.input->seq;
+		if (steps_differ(a, b)) {
+			both[0] = a;
+			both[1] = b;
+			return true;
+		}
+	}
+	return false;
 }
 
 /* How many equal inputs precede this one in its instant. */
@@ -245,15 +287,30 @@ static void add_own_outputs(struct buf *b, struct step s, struct step other)
 	}
 	if (count > OUTPUTS_SHOWN)
 		buf_printf(b, "; and %d more", count - OUTPUTS_SHOWN);
-	if (!count)
-		buf_str(b, !steps_differ(s, other) ? "wrote the same lines, in its own order" :
-			next_output(s, s.input) ? "did only what both versions do" : "did nothing");
+}
+
+/* For a version that has only left something out: all its outputs, and its first print, which may say why. */
+static void add_whole_step(struct buf *b, struct step s)
+{
+	const struct event *output = next_output(s, s.input), *print = next_in_step(s, s.input, is_print);
+	buf_str(b, output || print ? "only " : "did nothing");
+	add_own_outputs(b, s, (struct step){});
+	if (print) {
+		buf_str(b, output ? "; printed `" : "printed `");
+		text_add(b, print->text, BODY_COLUMNS, false);
+		buf_char(b, '`');
+	}
 }
 
 static json_t *describe_version(struct step s, struct step other)
 {
 	struct buf did = BUF_EMPTY;
-	add_own_outputs(&did, s, other);
+	if (next_own_output(s, s.input, other))
+		add_own_outputs(&did, s, other);
+	else if (steps_differ(s, other))
+		add_whole_step(&did, s);
+	else
+		buf_str(&did, "wrote the same lines, in its own order or at its own pace");
 	json_t *version = json_pack("{s:I,s:s}", "seq", (json_int_t)s.input->seq, "did", buf_cstr(&did));
 	buf_done(&did);
 	return version;
@@ -262,7 +319,7 @@ static json_t *describe_version(struct step s, struct step other)
 json_t *parting_find(const struct trace *first, const struct trace *second, const uint64_t *evidence, size_t evidence_n)
 {
 	struct step both[2] = { { .trace = first }, { .trace = second } };
-	if (!find_first_difference(both))
+	if (!find_first_difference(both) || !(steps_differ(both[0], both[1]) || find_difference_in_content(both)))
 		return NULL;
 	bool is_one_design = first_private_message(first) == first_private_message(second);
 	int64_t first_ns = both[0].input->t_ns;

@@ -93,6 +93,18 @@ static void a_step_has_its_input_and_both_outputs(void **)
 	json_decref(parting);
 }
 
+static void a_version_that_leaves_something_out_is_quoted(void **)
+{
+	read_at_n2(5);
+	for (int i = 0; i < 2; i++)
+		add(&runs[i], EVENT_SEND, N2, N1, "{\"type\":\"ack\"}");
+	add(&runs[1], EVENT_LOG, N2, N2, "a duplicate");
+	json_t *parting = parting_find(runs[0].trace, runs[1].trace, nullptr, 0);
+	assert_string_equal(json_text(json_array_get(json_get(parting, "versions"), 1), "did"),
+		"only sent `ack` to n1; printed `a duplicate`");
+	json_decref(parting);
+}
+
 static void a_harmless_difference_gives_way_to_the_violation(void **)
 {
 	const uint64_t evidence[] = { 0, read_at_n2(5), read_at_n2(9) };
@@ -137,6 +149,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(prints_and_ids_are_no_difference, begin, end),
 		cmocka_unit_test_setup_teardown(a_step_has_its_input_and_both_outputs, begin, end),
+		cmocka_unit_test_setup_teardown(a_version_that_leaves_something_out_is_quoted, begin, end),
 		cmocka_unit_test_setup_teardown(a_harmless_difference_gives_way_to_the_violation, begin, end),
 		cmocka_unit_test_setup_teardown(equal_inputs_of_one_instant_are_paired_in_order, begin, end),
 		cmocka_unit_test_setup_teardown(different_private_messages_from_the_start_are_two_designs, begin, end),
