@@ -19,7 +19,8 @@
 /* The protocol is one line each way:
  *
  *     to the twin     TIME PLACE ORDER :LINE
- *     from the twin   {t_ns, judge_in_ms, replies: {NUMBER: text}, and report if that has changed}; at last {failed} */
+ *     from the twin   {t_ns, judge_in_ms, replies: {NUMBER: text}, news, and report if that has changed};
+ *                     at last {failed} */
 
 enum { SLICE_MS = 20, PRINTS_PER_EVENT = 1 << 20, QUOTE_COLUMNS = 200, READ_BYTES = 4096 };
 
@@ -129,8 +130,11 @@ static void store_report(struct play *p, json_t *report)
 static void notice_exit(void *twin, const struct trace *trace, const struct event *e)
 {
 	struct twin *t = twin;
-	if (e->kind == EVENT_EXIT && !t->exit && step_behind(trace, e->seq, e->src))
-		t->exit = trace_at(trace, e->seq);
+	if (e->kind != EVENT_EXIT || !step_behind(trace, e->seq, e->src))
+		return;
+	t->exit = t->exit ? t->exit : trace_at(trace, e->seq);
+	buf_printf(&t->news, "In the twin, %s %.*s at %.3f s.\n", lane_name(trace_lanes(trace), e->src), SLICE_ARG(e->text),
+		event_seconds(e));
 }
 
 static void answer_order(struct twin *t, struct play *p, enum twin_order order)
@@ -143,8 +147,9 @@ static void answer_order(struct twin *t, struct play *p, enum twin_order order)
 	if (order >= TWIN_PUBLISHES && p->store)
 		store_reached(p->store, play_now(p));
 	collect_replies(t, order);
-	answer_with(t, json_pack("{s:I,s:i,s:O,s:O*}", "t_ns", (json_int_t)play_now(p), "judge_in_ms", judge_in_ms,
-		"replies", t->replies, "report", t->has_new_report ? t->notices.report : NULL));
+	answer_with(t, json_pack("{s:I,s:i,s:O,s:O*,s:s}", "t_ns", (json_int_t)play_now(p), "judge_in_ms", judge_in_ms,
+		"replies", t->replies, "report", t->has_new_report ? t->notices.report : NULL, "news", buf_cstr(&t->news)));
+	t->news.n = 0;
 	t->has_new_report = false;
 	json_object_clear(t->replies);
 	json_object_clear(t->requests);
@@ -232,6 +237,7 @@ static void give_order(struct twin *t, struct play *p, struct slice line, enum t
 	json_t *answer = receive_line(t) ? json_loadb(t->line.s, t->line.n, JSON_ALLOW_NUL, NULL) : NULL;
 	json_object_update(t->twin_replies, json_get(answer, "replies"));
 	json_object_update(t->report, json_get(answer, "report"));
+	buf_str(&t->news, json_text(answer, "news"));
 	t->t_ns = json_get_int(answer, "t_ns", -1);
 	t->judge_in_ms = (int)json_get_int(answer, "judge_in_ms", -1);
 	if (t->t_ns < 0) {

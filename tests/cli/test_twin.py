@@ -21,6 +21,14 @@ node.count = 0
 node.on("generate", generate)
 node.run()
 '''
+PLAIN_ECHO = '''import json, sys
+for msg in map(json.loads, sys.stdin):
+    body = msg["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    if "echo" in body:
+        reply["echo"] = body["echo"].upper()
+    print(json.dumps({"src": msg["dest"], "dest": msg["src"], "body": reply}), flush=True)
+'''
 RESTART = "n1 generate\ncrash n1\ngo 5\nstart n1\nn1 generate\n"
 RUN = "run unique-ids --store run.db --twin {} -- python3 node.py"
 PARTING = (r'At 0\.005 s, n1 got `generate` from a client\. as it is replied `generate_ok id="n1-2"`\. '
@@ -109,6 +117,7 @@ class Twin(Case):
             ("raft --serve --twin pre_vote=on", 2, "cannot be served"),
             ("raft --data data --twin pre_vote=on", 2, "cannot share"),
             ("raft --twin no-such-program", 2, "no-such-program"),
+            *((f"echo --twin {word}", 2, "is not a setting") for word in ("../nothere", "node.py", "''")),
             ("--twin reference -- python3 node.py", 2, "name a lab"),
             ("echo --twin false", 1, "The twin has stopped: n1 exited"),
         ]:
@@ -134,7 +143,32 @@ class Twin(Case):
             terminal.wait(lambda screen: screen.has("the twin: saves=off") and not screen.has("as it is"))
             terminal.press(":quit!\r")
             terminal.wait("status=0")
-        self.assertEqual(list(self.folder.glob(".dlab/runs/*-twin*")), [])
+        runs = list(self.folder.glob(".dlab/runs/free.*"))
+        self.assertEqual({run.suffix for run in runs}, {".db"})
+        for run in runs:
+            self.assertIn("generate_ok", self.dlab(f"replay {run}-twin"))
+
+    def test_the_dashboard_fails_if_the_twin_does_not_start(self):
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.folder, [DLAB, "run", "echo", "--watch", "--twin", "false"], 80, 24)
+            terminal.wait("The twin has stopped")
+            terminal.press(":quit!\r")
+            terminal.wait("status=1")
+
+    def test_a_crash_in_the_twin_is_reported(self):
+        (self.folder / "copy/node.py").write_text(NODE.replace("(msg):", "(msg):\n    exit(3)"))
+        self.assertRegex(self.says(RUN.format("copy"), typed="n1 generate\n"), r"In the twin, n1 exited.* 3 at 0\.000 s")
+
+    def test_a_node_without_an_sdk_does_not_part_by_its_pace(self):
+        (self.folder / "plain.py").write_text(PLAIN_ECHO)
+        run = "run echo --twin reference -- python3 plain.py"
+        self.assertIn("have not parted", self.says(run, typed="n1 echo echo=HI\n"))
+        self.assertIn('n1 got `echo echo="hi"`', self.says(run, typed="n1 echo echo=HI\nn1 echo echo=hi\n"))
+
+    def test_a_leader_that_has_stepped_down_does_not_name_itself(self):
+        proposals = "".join(f"n{i} propose command=x\n" for i in (1, 2, 3))
+        said = self.says("run raft --twin check_quorum=on", typed=f"go 1s\nisolate leader\ngo 1s\n{proposals}")
+        self.assertIn("error code=11 leader=null", said)
 
     def test_a_step_reveals_the_twin_also_in_recordings(self):
         self.write_demo()

@@ -91,10 +91,16 @@ static int use_command(struct twin_choice *c, struct err *e)
 	char **words = syntax_words(&c->arena, slice_of(c->name), e);
 	if (!words || !(c->spec.cwd = keep_path(c, realpath(".", NULL))))
 		return words ? err_errno(e, "cannot find the current folder") : -1;
+	c->argv = command_resolve(words, c->spec.cwd, e);
+	if (!c->argv && words[0] && words[1])
+		return -1;
+	if (!c->argv)
+		return err_set(e, "\"%s\" is not a setting (NAME=VALUE), the word reference, a folder or a program. "
+			"For a script, give its whole command, such as --twin \"python3 node.py\"", c->name);
 	c->name = "";
 	for (char **word = words; *word; word++)
 		c->name = arena_printf(&c->arena, "%s%s%s", c->name, *c->name ? " " : "", basename(*word));
-	return (c->argv = command_resolve(words, c->spec.cwd, e)) ? sdk_check_command(c->spec.cwd, c->argv, e) : -1;
+	return sdk_check_command(c->spec.cwd, c->argv, e);
 }
 
 int twin_choice_open(struct twin_choice *c, const char *word, const struct run_spec *first, struct err *e)
