@@ -6,6 +6,7 @@
 #include "fabric/server_node.h"
 #include "judge/maelstrom/maelstrom.h"
 #include "judge/play/scenario_test.h"
+#include "verdict/parting.h"
 #include "runfile.h"
 
 static void print_option(struct buf *b, const char *option, struct store_run *r, const char *key)
@@ -129,6 +130,8 @@ const char *repeat_command_name(struct store_run *r)
 bool repeat_command_print(struct buf *b, struct store_run *r, const struct repeat_changes *changes)
 {
 	struct repeat_changes c = changes ? *changes : (struct repeat_changes){ 0 };
+	if (!c.argv && store_meta_get(r, STORE_TEMPORARY_NODE).s)
+		return false;
 	struct buf test = BUF_EMPTY;
 	char **stored = runfile_command(r);
 	c.argv = c.argv ? c.argv : stored;

@@ -5,6 +5,7 @@
 #include "scenario/run_command.h"
 #include "trace/loops.h"
 #include "trace/store/store.h"
+#include "trace/store/store_meta.h"
 #include "verdict/body_text.h"
 #include "verdict/parting.h"
 #include "search.h"
@@ -271,6 +272,8 @@ bool question_explain(struct question_search *s, struct question *q, const struc
 	if (is_loaded)
 		store_loaded_done(&c.changed);
 	store_close(file);
+	const struct store_pair temporary = { STORE_TEMPORARY_NODE, SLICE("1") };
+	s->has_failed |= is_answer && store_amend(q->run_file, &temporary, 1, STORE_SAME_EVIDENCE, s->err) != 0;
 	result_done(&real.result);
 	result_done(&changed.result);
 	return is_answer;

@@ -226,6 +226,18 @@ static bool is_removable(struct slice code)
 	return strchr("+-|", *rest.s);
 }
 
+/* If such a line were shown as removed, the next statement would seem to become the body. */
+static bool is_body_without_braces(const struct scan *s)
+{
+	int head = s->line - 1;
+	while (head > 0 && !source_code_line(s->file, head).n)
+		head--;
+	if (head < 0 || s->file->syntax->is_indented || source_indent(s->file, head) >= source_indent(s->file, s->line))
+		return false;
+	struct slice code = source_code_line(s->file, head);
+	return slice_ends_with(code, ")") || slice_ends_with(code, "else");
+}
+
 static void scan_statement(struct scan *s, struct slice code)
 {
 	const struct syntax *syntax = s->file->syntax;
@@ -241,7 +253,7 @@ static void scan_statement(struct scan *s, struct slice code)
 		const char *nothing = syntax->is_indented ? "pass" : ";";
 		c->is_statement = true;
 		c->rank += c->is_storage ? RANK_STORAGE - RANK_STATEMENT : 0;
-		c->shown = "";
+		c->shown = is_body_without_braces(s) ? replace(s, c->line, from, to, "{}") : "";
 		c->compiled = replace(s, c->line, from, to, syntax->refuses_unused ? dead : nothing);
 	}
 	if (code_starts_with(code, "return"))

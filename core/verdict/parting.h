@@ -18,6 +18,9 @@
 #include "base/json.h"
 #include "trace/trace.h"
 
+/* A key of a run file: "1" if the node was a changed copy that no longer exists, so that no command repeats the run. */
+#define STORE_TEMPORARY_NODE "temporary_node"
+
 /* `evidence` has the events of a violation in the first trace; it may be empty, and zeros are ignored. A changed line
  * may act earlier without harm, so a similar step that led directly to one of them is preferred to the first one.
  * Owned by the caller. NULL if the runs do not differ, or if no node's step is the cause. */

@@ -168,9 +168,12 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 			s.claims[i + 1] = (struct finding_claim)CLAIM(w.evidence[i], play_text(p, "received copy %zu", i + 1));
 	}
 	memcpy(s.evidence, w.evidence, sizeof s.evidence);
-	if (w.arrived > 1 && has_unique_delta(p, add))
-		s.more = play_text(p, "n1 received %d messages from %s containing %lld, between %s and %s", w.arrived,
-			play_node_name(p, add->node), (long long)add->value, say_time(p, w.first_ns), say_time(p, w.last_ns));
+	if (w.arrived > 1 && has_unique_delta(p, add)) {
+		const char *first = say_time(p, w.first_ns), *last = say_time(p, w.last_ns);
+		s.more = play_text(p, "n1 received %d messages from %s containing %lld, %s", w.arrived,
+			play_node_name(p, add->node), (long long)add->value,
+			strcmp(first, last) == 0 ? play_text(p, "at %s", first) : play_text(p, "between %s and %s", first, last));
+	}
 	uint64_t torn = weather_torn(p, SERVER, add->call_seq, read->return_seq);
 	if (torn) {
 		s.more = play_text(p, "%.*s", SLICE_ARG(trace_at(play_trace(p), torn)->text));

@@ -187,6 +187,12 @@ class Quiz(Case):
                                                rf" +The unchanged node .*\b{delta}\b.*\nHarm: ")
         self.assertIn(f"the unchanged node replies `read_ok value={delta}`", guard["explanation"])
 
+    def test_no_command_is_offered_for_the_changed_node(self):
+        for number in 1, 2:
+            said = self.dlab(f"replay .dlab/quiz/tally-{number}.db")
+            self.assertIn("linearizability", said)
+            self.assertNotIn("dlab test", said)
+
     def test_a_second_quiz_says_that_it_waits_and_can_be_stopped(self):
         lock = os.open(self.work / ".dlab/quiz", os.O_RDONLY)
         self.addCleanup(os.close, lock)

@@ -167,6 +167,17 @@ static void test_calculations_clocks_and_late_saves(void **state)
 	}
 }
 
+static void test_a_removed_body_without_braces_is_shown_as_empty(void **state)
+{
+	struct fixture *f = *state;
+	add_file(f, "raft/a.c", "void f(void)\n{\n\tfor (;;)\n\t\tsave();\n\tsave();\n}\n");
+	struct source_files files = files_of_raft(f);
+	struct line_changes all = line_changes_find(&f->arena, &files);
+	assert_int_equal(all.probed, 2);
+	assert_string_equal(all.change[0].shown, "\t\t{}");
+	assert_string_equal(all.change[1].shown, "");
+}
+
 /* Its parameters look like operands, and a probe around one of them would not build. */
 static void test_a_closure_is_not_a_condition(void **state)
 {
@@ -244,6 +255,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_the_changes_of_each_language, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_calculations_clocks_and_late_saves, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_a_closure_is_not_a_condition, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_a_removed_body_without_braces_is_shown_as_empty, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_a_guard_ranks_above_validation_and_sends, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_one_operand_ranks_above_the_whole_condition, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_the_files_are_the_labs_and_those_it_imports, set_up, tear_down),
