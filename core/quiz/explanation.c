@@ -221,8 +221,8 @@ static void name_faults(struct comparison *c, const json_t *parting)
 	}
 	c->q->hint = buf_take(a, &hint).s;
 	c->q->credit = arena_printf(a, "Full credit needs three things: the cause (here, %s), its order among the requests "
-		"and messages, and the harm that follows. Names and values may differ. Each fault must hit a node with the same "
-		"job as above, and a wait that changes the order of events makes an answer wrong.\n%s%s"
+		"and messages, and the harm that follows. Names and values may differ. Each fault must hit a node with the "
+		"same job as above, and a wait that changes the order of events makes an answer wrong.\n%s%s"
 		"Another schedule counts too, if the student can say how it makes this line matter.\n"
 		"No credit for repeating the rule, for listing faults without saying when, or for an order of events in which "
 		"both versions do the same.\n", faults, c->q->credit, alike);

@@ -157,7 +157,8 @@ class Twin(Case):
 
     def test_a_crash_in_the_twin_is_reported(self):
         (self.folder / "copy/node.py").write_text(NODE.replace("(msg):", "(msg):\n    exit(3)"))
-        self.assertRegex(self.says(RUN.format("copy"), typed="n1 generate\n"), r"In the twin, n1 exited.* 3 at 0\.000 s")
+        said = self.says(RUN.format("copy"), typed="n1 generate\n")
+        self.assertRegex(said, r"In the twin, n1 exited.* 3 at 0\.000 s")
 
     def test_a_node_without_an_sdk_does_not_part_by_its_pace(self):
         (self.folder / "plain.py").write_text(PLAIN_ECHO)
