@@ -81,6 +81,7 @@ class Suspects(Case):
             self.fail_changed("exactly-once", "loss", seed, 'value += request["delta"]', forget)
             if copies := re.search(r"n1 received (\d) messages", self.run_report["seen"]):
                 counts.append(int(copies[1]))
+                self.assertNotRegex(self.run_report["seen"], r"between (\S+ s) and \1")
                 self.assertEqual(len(self.claims("received")), min(counts[-1], 5))
         self.assertGreater(max(counts), 2)
 
