@@ -24,8 +24,8 @@ pull) [ -z "${INTERRUPT:-}" ] || kill -INT $PPID; grep -qxF "$2" "$HOME/images" 
 esac
 """
 TOOLCHAINS = {"python": "python", "python-threads": "python", "c": "c", "go": "go", "goroutines": "go",
-              "javascript": "javascript", "javascript-commonjs": "javascript", "java": "java",
-              "rust": "rust", "rust-make": "rust"}
+              "javascript": "javascript", "javascript-commonjs": "javascript", "typescript": "javascript",
+              "java": "java", "rust": "rust", "rust-make": "rust"}
 ON_GITHUB = ("https://github.com/Owner/My.Lab", "https://github.com/Owner/My.Lab.git", "http://github.com/owner/my.lab",
              "https://www.github.com/owner/my.lab.git/", "https://user:secret@github.com/owner/my.lab/",
              "git@github.com:Owner/My.Lab.git", "git@github.com:/owner/my.lab", "github.com:owner/my.lab",

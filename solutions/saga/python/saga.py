@@ -47,7 +47,7 @@ class Service:
         node.on("stock", lambda msg: node.reply(msg, {"type": "stock_ok", **self.stock()}))
         node.show("stock", "free", self.stock()["free"])
 
-    def stock(self) -> dict[str, int]:
+    def stock(self) -> Json:
         held, sold = (sum(r["units"] for r in self.records.values() if r["state"] == s) for s in ("held", "sold"))
         return {"free": CAPACITY - held - sold, "held": held, "sold": sold}
 
