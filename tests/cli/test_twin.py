@@ -67,6 +67,14 @@ class Twin(Case):
     def write_demo(self, expected="n1-2"):
         (self.folder / "d.scenario").write_text(DEMO.format(expected=expected))
 
+    def test_a_file_with_the_name_of_the_twins_run_is_kept(self):
+        mine = self.work / "my.db-twin"
+        mine.write_text("notes")
+        said = self.dlab("run", "echo", "--twin", "reference", "--store", "my.db", "--", sys.executable,
+                         ROOT / "solutions/echo/python/echo.py", typed="go 1\n", status=3)
+        self.assertIn("would replace my.db-twin", said)
+        self.assertEqual(mine.read_text(), "notes")
+
     def test_the_transcript_reports_replies_verdicts_and_the_step(self):
         for twin in "saves=off", "copy", "'python3 copy/node.py'":
             with self.subTest(twin):

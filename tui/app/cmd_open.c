@@ -67,7 +67,7 @@ static bool agrees(const char *prompt)
 	return fgets(answer, sizeof answer, stdin) && strchr("yY\n", *answer);
 }
 
-/* It asks first, because a clone may hold somebody else's code. */
+/* It asks first, because a clone may contain another person's code. */
 static void offer_points_back(void)
 {
 	struct workspace w;

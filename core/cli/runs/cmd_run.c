@@ -156,6 +156,11 @@ static int run_with_twin(struct session *s, struct run_spec *spec, struct twin_c
 {
 	struct buf parting = BUF_EMPTY;
 	char *path = store_twin_path(spec->store_path);
+	if (file_exists(path)) {
+		err_set(e, "the twin's run would replace %s; move that file, or choose another name with --store", path);
+		free(path);
+		return -1;
+	}
 	choice->spec.store_path = path;
 	s->twin_choice = choice;
 	int rc = twin_start(&s->twin, &choice->spec, e) == 0 ? jobs_run_one(spec, r, e, NULL, NULL) : -1;

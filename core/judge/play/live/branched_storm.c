@@ -192,7 +192,9 @@ static void revive_nodes(struct play *p, void *)
 static enum storm_kind kind_of_storm(struct play *p)
 {
 	const struct scenario_limits *limits = monitor_limits(p);
-	return !(limits->faults & FAULT_BIT(FAULT_KILL)) ? GALE : limits->first_stays_up ? SQUALL : STORM;
+	if (!(limits->faults & FAULT_BIT(FAULT_KILL)))
+		return GALE;
+	return limits->first_stays_up ? SQUALL : STORM;
 }
 
 /* The test's state is lost soonest if a crash comes first: of all nodes, or of those that a coin chooses. */
