@@ -83,6 +83,7 @@ want libqrencode-dev header qrencode.h
 want libnghttp2-dev header nghttp2/nghttp2.h
 want zlib1g-dev header zlib.h
 case $1 in try | test | all | docker | lint) want python3 command -v python3 ;; esac
+case $1 in test | all | docker) want binutils command -v ar ;; esac
 case $1 in test | all) want tzdata test -e /usr/share/zoneinfo/America/New_York ;; esac
 case $1 in test | all)
 	want libcmocka-dev library cmocka
