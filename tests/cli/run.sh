@@ -292,7 +292,7 @@ expect 0 '^--  locale' env LC_ALL=C "$dlab" doctor
 expect 2 'no arguments' "$dlab" doctor now
 mkdir bin
 ln -s "$(command -v sh)" bin/sh
-expect 0 '^--  python3 +not found' env PATH="$PWD/bin" "$dlab" doctor
+expect 0 '^--  python3 +not found; most demos need it' env PATH="$PWD/bin" "$dlab" doctor
 echo '{"language": "python", "labs": {}}' > dlab.json
 expect 3 '^!!  python3 +not found; this workspace needs it' env PATH="$PWD/bin" "$dlab" doctor
 printf '#!/bin/sh\necho Python 3.7.9\n' > bin/python3

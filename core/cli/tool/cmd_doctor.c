@@ -209,6 +209,7 @@ struct program {
 	const char *what, *command;
 	enum package package;
 	const char *newer; /* how to get a version that is newer than the system's */
+	const char *use;   /* why it matters outside a workspace in its language; NULL: it does not */
 	int major, minor; /* the oldest that will do; 0: any */
 	bool on_demand;   /* checked only in a workspace that needs it */
 };
@@ -222,8 +223,8 @@ static void check_program(struct checkup *c, const struct program *p)
 	enum health lacking = needed ? BAD : WEAK;
 	int bad = c->bad;
 	if (!shell_first_line(p->command, line, sizeof line))
-		REPORT(c, lacking, p->what, advice_to_install(p->package), "not found%s",
-			needed ? "; this workspace needs it" : "; only needed for nodes in this language");
+		REPORT(c, lacking, p->what, advice_to_install(p->package), "not found; %s",
+			needed ? "this workspace needs it" : p->use ? p->use : "only needed for nodes in this language");
 	else if (p->major && !version_is_least(line, p->major, p->minor))
 		REPORT(c, lacking, p->what, p->newer, "%s is too old: %d.%d or newer is required", line, p->major, p->minor);
 	else if (c->has_sandbox && box_toolchain_problem(p->what))
@@ -237,6 +238,7 @@ static void check_programs(struct checkup *c)
 {
 	static const struct program programs[] = {
 		{ .what = "python3", .command = "python3 --version 2>&1", .major = 3, .minor = 8,
+		  .use = "most demos need it, whatever your language",
 		  .package = PACKAGE_PYTHON, .newer = "download it from https://www.python.org/downloads/" },
 		{ .what = "cc", .command = "cc --version 2>/dev/null", .package = PACKAGE_C },
 		{ .what = "make", .command = "make --version 2>/dev/null", .package = PACKAGE_MAKE },
