@@ -56,7 +56,7 @@ static bool is_being_written(const char *name)
 {
 	const char *part = strstr(name, ".part");
 	long pid = part ? strtol(part + 5, NULL, 10) : 0;
-	return pid > 0 && kill((pid_t)pid, 0) == 0;
+	return pid > 0 && (kill((pid_t)pid, 0) == 0 || errno == EPERM);
 }
 
 /* A run's file and what SQLite keeps beside it; not that of a run that goes on. */
