@@ -247,8 +247,9 @@ def release():
     yield from memory_checks()
     yield from (script(path, lane=ALONE) for path in (*scripts_in("hostile"), "hostile/grading.py"))
     yield from (script(path, minutes=60, lane=DOCKER) for path in scripts_in("package"))
-    yield from (script(f"docker/{name}", minutes=60, lane=DOCKER, needs=("docker-test-programs",))
-                for name in ("run.py", "lab.py", "netem.py"))
+    # Beside other suites, the engine in netem's emulated machine is too slow for dlab's time limits.
+    yield from (script(f"docker/{name}", minutes=60, lane=lane, needs=("docker-test-programs",))
+                for name, lane in (("run.py", DOCKER), ("lab.py", DOCKER), ("netem.py", ALONE)))
     yield script("arm64/run.py", "sample", minutes=120)
 
 
