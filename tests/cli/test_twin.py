@@ -230,6 +230,15 @@ class Twin(Case):
             self.assertNotIn(code.encode(), (home / shop / "demo.db").read_bytes())
         self.assertIn("no reference solution", self.says("run echo --twin reference -- python3 node.py", status=2))
 
+    def test_a_recording_has_no_trace_of_the_twins_command(self):
+        recordings = []
+        for name in "near", "much-further-away":
+            (self.folder / name).mkdir()
+            (self.folder / name / "python3").symlink_to(sys.executable)
+            self.dlab(f"demo exactly-once-wrong --record {name}.db", env={"PATH": f"{self.folder / name}:/usr/bin"})
+            recordings.append((self.folder / f"{name}.db").read_bytes())
+        self.assertTrue(recordings[0] == recordings[1], "the two recordings differ")
+
     def test_ten_demos_have_a_twin(self):
         demos = [path for path in ROOT.glob("stages/**/*.scenario") if "\nsides: " in path.read_text()]
         self.assertGreaterEqual(len(demos), 10)

@@ -44,17 +44,16 @@ static void remove_with_journals(const char *path)
 	}
 }
 
-/* The database's file, with the changes that are still in its write-ahead log. */
+/* The database's file, with the changes that are still in its write-ahead log. It is rebuilt, so that deleted rows
+ * leave no trace in it and equal runs have equal bytes. */
 static bool read_image(sqlite3 *db, struct buf *image)
 {
 	char *path = write_temporary_file(SLICE(""));
-	sqlite3 *copy = NULL;
-	bool is_open = path && open_for_writing(&copy, path, "PRAGMA journal_mode = OFF");
-	sqlite3_backup *backup = is_open ? sqlite3_backup_init(copy, "main", db, "main") : NULL;
-	bool is_read = backup && sqlite3_backup_step(backup, -1) == SQLITE_DONE;
-	sqlite3_backup_finish(backup);
-	sqlite3_close(copy);
-	is_read = is_read && file_read(path, INT32_MAX, image, &(struct err){ "" }) == 0;
+	char *plain = path ? store_plain_path(path) : NULL, *sql = sqlite3_mprintf("VACUUM INTO %Q", plain);
+	bool is_read = path && sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK &&
+		file_read(path, INT32_MAX, image, &(struct err){ "" }) == 0;
+	sqlite3_free(sql);
+	free(plain);
 	if (path)
 		remove_with_journals(path);
 	free(path);
@@ -62,8 +61,7 @@ static bool read_image(sqlite3 *db, struct buf *image)
 }
 
 /* A recording must not say where its nodes were. A twin is never repeated from its file, so it needs no command. */
-#define FORGET_COMMAND \
-	"PRAGMA secure_delete = ON; DELETE FROM meta WHERE key IN ('" STORE_COMMAND "', '" STORE_CWD "');"
+#define FORGET_COMMAND "DELETE FROM meta WHERE key IN ('" STORE_COMMAND "', '" STORE_CWD "');"
 
 /* A solution's SQL statements are lines of its code, so their packets (packet_message.h) keep only two words. */
 #define SHORTEN_SQL \
