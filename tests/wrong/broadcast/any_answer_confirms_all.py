@@ -1,5 +1,5 @@
 # test: storm  an answer confirms everything, also what was added after the message that it answers
-# next: which peer still needs which value
+# next: acknowledged this particular value
 # rule: 7, 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))

@@ -1,5 +1,5 @@
 # test: storm  incarnation 10 ranks below incarnation 9
-# next: higher incarnation number
+# next: lead to a refutation
 # rule: 18, 16
 import pathlib
 import sys

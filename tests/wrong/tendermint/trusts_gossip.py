@@ -1,5 +1,5 @@
 # test: storm  the messages inside gossip are not verified
-# next: verify the signature of each message inside
+# next: verify every signature in a gossip message
 # rule: 24
 import pathlib
 import sys
