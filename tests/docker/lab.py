@@ -135,7 +135,8 @@ def gradescope_has_an_autograder(folder):
     (folder / "submission/dlab.json").write_text('{"language": "python", "labs": {"echo": {"run": ["python3", "echo/echo.py"]}}}')
     shutil.copy(ROOT / "core/sdk/python/dlab.py", folder / "submission")
     (folder / "submission/echo/echo.py").write_text(HOSTILE + (ROOT / "solutions/echo/python/echo.py").read_text())
-    passes(folder, "grade", "--package", "gradescope", "--labs", "echo", "--storms", "21", "submission/dlab.json", "--out", ".")  # what is installed is this dlab
+    (folder / "stub.deb").write_text("!<arch>\ndebian-binary")  # the image has this dlab installed already
+    passes(folder, "grade", "--package", "gradescope", "--labs", "echo", "--storms", "21", "stub.deb", "--out", ".")
     with zipfile.ZipFile(folder / "autograder.zip") as files:
         files.extract("run_autograder", folder)
         files.extract("grade.json", folder / "source")  # holds the number of storms
