@@ -85,6 +85,7 @@ def cross_make(programs):
     libraries = f"{SYSTEM}/usr/lib/aarch64-linux-gnu"
     env = dict(os.environ, PKG_CONFIG_SYSROOT_DIR=str(SYSTEM), PKG_CONFIG_LIBDIR=f"{libraries}/pkgconfig", MAKEFLAGS="")
     checked("make", "-C", ROOT, f"-j{len(os.sched_getaffinity(0))}", f"BUILD={BUILD.name}",
+            "WERROR=",  # `make strict` checks clang's warnings
             f"CC={CLANG} --target=aarch64-linux-gnu --sysroot={SYSTEM}", f"OPT={os.environ.get('ARM64_OPT', '-O2')}",
             f"LDFLAGS=-Wl,-rpath-link={libraries}:{SYSTEM}/lib/aarch64-linux-gnu",
             *(f"{BUILD.name}/{name}" for name in programs), env=env)
