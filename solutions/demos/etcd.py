@@ -45,11 +45,11 @@ class DrawnWorker(etcd.Worker):
                "last": VISIBLE_MS}
         yield item(f"{me} row", empty=True, **row)
         ends = [start for start, _, _ in self.periods[1:]] + [None]
-        latest = max((start for start, role, _ in self.periods if role == "leader"), default=None)
+        first = min((start for start, role, _ in self.periods if role == "leader"), default=None)
         for (start, role, token), end in zip(self.periods, ends):
             span = {"from_": start, "to": end, "open": end is None, **row}
             if role == "leader":
-                yield item(f"{me}-leads" if start == latest else f"{me}-{start}",
+                yield item(f"{me}-leads" if start == first else f"{me}-{start}",
                            f"leader, token {token}", tone=me, **span)
             elif self.renewed_at is not None and start > self.renewed_at:
                 yield item(f"{me}-{start}", "stepped down" if role == "no lease" else role, mark="faint", **span)

@@ -126,6 +126,14 @@ for line in sys.stdin:
         ticks = re.search(r"(?m)^ ms +([\d ]+)$", self.screen("1G"))[1].split()
         self.assertEqual((ticks[0], ticks[-1]), ("300", "500"))
 
+    def test_a_second_leadership_leaves_the_bar_of_the_first_alone(self) -> None:
+        (self.work / "twice.scenario").write_text(
+            "scenario: 1\ntitle: Twice\nlab: etcd\nnode: solutions/demos/etcd.py\nnodes: 3\nlatency: 20ms\n\n"
+            "caption: n1 leads.\nwait board n1 role=leader\ncut n1 | etcd\ngo 3000\nheal\nfire n1\n"
+            "kill n2\nkill n3\nwait board n1 role=leader\ngo 100\n\n"
+            "caption: n1 leads again.\nexpect picture n1-leads token 3\n")
+        self.dlab("demo twice.scenario --check")
+
 
 if __name__ == "__main__":
     main()
