@@ -221,10 +221,11 @@ static void check_program(struct checkup *c, const struct program *p)
 	if (p->on_demand && !needed)
 		return;
 	enum health lacking = needed ? BAD : WEAK;
+	const char *use = p->use ? p->use : "only needed for nodes in this language";
 	int bad = c->bad;
 	if (!shell_first_line(p->command, line, sizeof line))
 		REPORT(c, lacking, p->what, advice_to_install(p->package), "not found; %s",
-			needed ? "this workspace needs it" : p->use ? p->use : "only needed for nodes in this language");
+			needed ? "this workspace needs it" : use);
 	else if (p->major && !version_is_least(line, p->major, p->minor))
 		REPORT(c, lacking, p->what, p->newer, "%s is too old: %d.%d or newer is required", line, p->major, p->minor);
 	else if (c->has_sandbox && box_toolchain_problem(p->what))
