@@ -69,7 +69,7 @@ class Installed(unittest.TestCase):
     def test_a_quiz_asks_about_the_learners_node(self):
         solution = SOLUTION.replace("echo", "exactly-once")
         output = shell(f"dlab new lab; cd lab; cp {solution} exactly-once; dlab quiz exactly-once")
-        self.assertRegex(output, r"Question 1 of \d\s+exactly-once/exactly-once.py, line \d+")
+        self.assertRegex(output, r"Question 1\s+exactly-once/exactly-once.py, line \d+")
 
     def test_the_shop_is_a_recording_until_its_packages_are_installed(self):
         self.assertRegex(shell("dlab demo storefront --plain 2>&1"), r"(?s)recording.*The end\.")
