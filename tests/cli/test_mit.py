@@ -379,7 +379,9 @@ class Checkout(Case):
 
     def test_storms_change_no_members(self):
         _, tests = self.results("-t storm --seeds 12")
-        self.assertEqual({run.get("variant", {}).get("id") for run in tests["storm"]["runs"]}, {None, "whole-log"})
+        variants = {run.get("variant", {}).get("id") for run in tests["storm"]["runs"]}
+        last_safety_test = "snap-restart-follower"  # a storm starts from it; in dlab's own lab, `member-` tests follow
+        self.assertEqual(variants, {None, "whole-log", last_safety_test})
 
     def test_only_the_course_s_tests_are_listed(self):
         listed = self.says("list raft")
