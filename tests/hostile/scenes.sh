@@ -24,6 +24,7 @@ unruly_hour() { # SEED: what the teacher does before giving in
 }
 reaches_the_end() { # or the teacher has left the dashboard with its own keys; otherwise it presses PgDn
 	has 'The end.' shown && return
+	has 'r lets you try again.' shown && return # the end of a puzzle's solution
 	has 'Enter quits, Esc cancels' shown && keys Escape
 	has 'prompt>' shown && hasnt_now 'dashboard was killed by signal' && return
 	keys NPage
