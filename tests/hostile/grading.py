@@ -371,10 +371,12 @@ def by_heart(folder, checks):
 
 def packages(where, checks):
     """What is uploaded to Gradescope, and a workflow for GitHub."""
-    said, status = grade(where / "sbatch", where / "packages", "--package", "gradescope")
+    stub = where / "stub.deb"
+    stub.write_text("!<arch>\ndebian-binary")
+    said, status = grade(stub, where / "packages", "--package", "gradescope")
     with zipfile.ZipFile(where / "packages/autograder.zip") as files:
         checks["Gradescope gets an autograder"] = status == 0 and "autograder.zip" in said and \
-            b"\nLABS=echo\n" in files.read("run_autograder") and files.read("dlab_package.deb") == (where / "sbatch").read_bytes()
+            b"\nLABS=echo\n" in files.read("run_autograder") and files.read("dlab_package.deb") == stub.read_bytes()
     grade("https://example.org/dlab.deb", where / "packages", "--package", "actions")
     workflow = (where / "packages/dlab.yml").read_text()
     checks["GitHub gets a workflow"] = "\n  LABS: echo\n  PACKAGE: https://example.org/dlab.deb\n" in workflow
